@@ -6,7 +6,9 @@
  *
  * @module
  */
+import type { Receivers } from "../config/alerts.ts";
 import type { ReadableParts } from "../config/readable_parts.ts";
+import { destinationOf, receiversOf } from "../config/receivers.ts";
 import { advise } from "../model/advice/advise.ts";
 import { isAboutCutOff } from "../model/policy/cut_off_config.ts";
 import type { Refusal } from "../model/problems/refusal.ts";
@@ -68,12 +70,16 @@ export function fileTransitions(
     ...files.filter(({ refusal }) => refusal === undefined),
     ...Object.values(record).flatMap(({ valid }) => valid ?? []),
   ];
+  const sibling = others.find(({ alerts }) => alerts !== undefined);
+  const errors = new Map(
+    Map.groupBy(files, ({ refusal }) => refusal?.evidence).entries()
+      .map(([evidence, { length }]) => [evidence, { files: length, told: new Set<string>() }]),
+  );
   const present = files.map((file) =>
     file.refusal === undefined ? afterAcceptance(file, record[file.path], occasion) : afterError(
-      file,
-      file.refusal,
+      { ...file, refusal: file.refusal, common: errors.get(file.refusal.evidence) },
       record[file.path],
-      others.find(({ alerts }) => alerts !== undefined),
+      sibling,
       occasion,
     )
   );
@@ -134,13 +140,12 @@ function afterAcceptance(file: LoadedFile, record: FileRecord = {}, occasion: Oc
  * for a file that has never loaded, and for the folder itself.
  */
 function afterError(
-  file: LoadedFile,
-  refusal: Refusal,
+  file: LoadedFile & Pick<FileProblem, "refusal" | "common">,
   { valid, reported, incident: recorded }: FileRecord = {},
   sibling: Pick<Destinations, "alerts"> | undefined,
   occasion: Occasion,
 ): FileTransition {
-  const { path, isCheckable } = file;
+  const { path, isCheckable, refusal, common } = file;
   const isCutOff = isAboutCutOff(refusal);
   // What is left of `alerts:` may be half a URL.
   const formerAlerts = isCutOff ? reported?.alerts ?? valid?.alerts : undefined;
@@ -157,7 +162,11 @@ function afterError(
     : recorded;
   if (!isCutOff) {
     const key = isCheckable ? "playbook" : "file";
-    const transition = report({ path, destinations, refusal, key, isForced: false }, incident, occasion);
+    const transition = report(
+      { path, destinations, refusal, common, key, isForced: false },
+      incident,
+      occasion,
+    );
     return { ...transition, path, isBroken: true, valid, destinations };
   }
   // This alert also reports the loss of `alerts:`, so the receivers get no second one after the confirmation.
@@ -173,15 +182,31 @@ interface FileProblem {
   readonly key: string;
   /** The alert is sent even if `alerts.on` does not list refusals, because no other alert will follow. */
   readonly isForced: boolean;
+  readonly common?: CommonError | undefined;
+}
+
+/** An error that may stop several configs, such as one in their shared keys. Each destination gets one alert about it. */
+interface CommonError {
+  readonly files: number;
+  /** The destinations that the files so far have. */
+  readonly told: Set<string>;
+}
+
+/** The receivers that an earlier file with the same error does not have. Adds them to those that are told. */
+function furtherChannels(alerts: Receivers | undefined, told: Set<string>): readonly AlertChannel[] {
+  const further = receiversOf(alerts).filter((receiver) => !told.has(destinationOf(receiver)));
+  for (const receiver of further) if (receiver.on.includes("refusal")) told.add(destinationOf(receiver));
+  return further.map(({ name }) => name);
 }
 
 function report(
-  { path, destinations, refusal, key, isForced }: FileProblem,
+  { path, destinations, refusal, key, isForced, common = { files: 1, told: new Set() } }: FileProblem,
   incident: AlertIncident,
   occasion: Occasion,
 ): Transition {
   const problem = { ...refusal, kind: "refusal", key, mayPass: false } as const;
-  const text = `${sentence(refusal.evidence)} Fix: ${refusal.unblock}.`;
+  const extent = common.files > 1 ? ` That error stops ${common.files} configs.` : "";
+  const text = `${sentence(refusal.evidence)}${extent} Fix: ${refusal.unblock}.`;
   const message = configMessage(path, destinations, text, [refusal], incident.since, occasion);
   const alertOf = (channel: AlertChannel): Alert => ({ channel, message, reports: [problem.key] });
   const reminded = channelsToRemind(destinations.alerts);
@@ -190,7 +215,11 @@ function report(
   };
   return raise(
     { ...incident, sent: { ...incident.sent, ...sent } },
-    { ...audienceOf(destinations.alerts), ...isForced && { on: () => ["refusal"] } },
+    {
+      ...audienceOf(destinations.alerts),
+      channels: furtherChannels(destinations.alerts, common.told),
+      ...isForced && { on: () => ["refusal"] },
+    },
     () => [problem],
     alertOf,
   );

@@ -49,7 +49,7 @@ export async function reviewed(
 }
 
 /** A file of the config. It has `config` only if it has no error, and `checkable` if only its playbooks have errors. */
-export interface ReadFile extends Pick<Loaded, "path" | "text"> {
+export interface ReadFile extends Pick<Loaded, "path" | "text" | "shared"> {
   readonly config?: Config | undefined;
   readonly checkable?: Config | undefined;
   readonly errors: readonly ConfigProblem[];
@@ -76,15 +76,18 @@ export async function readFiles(
   const { path, files: loaded } = await loadFiles(cli, flags);
   const colour = coloured(cli, cli.err, flags);
   const files: ReadFile[] = [];
+  // Several configs can have the same problem, in their shared keys or a shared playbook.
+  const printed = new Set<string>();
   for (const file of loaded.map((one) => asRunsUseIt(cli, flags, one))) {
     const all = [...file.problems, ...await rehearsed(file), ...await reviewed(file, review)];
     const errors = all.filter(isError);
-    const problems = warn ? all : errors;
+    const problems = (warn ? all : errors).filter((problem) => !printed.has(JSON.stringify(problem)));
+    for (const problem of problems) printed.add(JSON.stringify(problem));
     if (problems.length > 0) cli.err.write(renderProblems(problems, file.text, { colour }) + "\n");
     const usable = errors.length === 0
       ? { config: file.config }
       : { checkable: await withoutBrokenPlaybooks(file) };
-    files.push({ path: file.path, text: file.text, errors, ...usable });
+    files.push({ path: file.path, text: file.text, shared: file.shared, errors, ...usable });
   }
   if (Deno.build.standalone) await raiseOpenFilesFor(loaded.flatMap(({ config }) => config ?? []));
   return { path, files };

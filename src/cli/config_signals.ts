@@ -125,7 +125,7 @@ export function refusalOfFile({ errors: [error], checkable }: ReadFile): Refusal
 function loadedFile(file: ReadFile, cwd: string, textfile: string | undefined): LoadedFile {
   const config = file.config ?? file.checkable;
   const parts = config === undefined
-    ? readableParts(file.text, file.path)
+    ? readableParts(file)
     : { services: config.services.map(({ name }) => name), alerts: config.alerts, metrics: config.metrics };
   const errors = file.errors.map((error) => ({ ...error, path: resolve(cwd, error.path) }));
   return {

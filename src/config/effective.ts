@@ -10,14 +10,13 @@ import type { Config, ServiceConfig } from "./config.ts";
 import type { ConfigFormat, PolicySection } from "./format.ts";
 import { fileSchema, nodeSchema, serviceSchema } from "./schema.ts";
 import { hideSecrets } from "./secrets.ts";
-import { readSource } from "./source_positions.ts";
 import { isMap, type Shape } from "./unknown_keys.ts";
 
 type Written = Readonly<Record<string, unknown>>;
 
-/** One YAML document, which is a valid config again. `text` is the file that `config` was read from. */
-export function effectiveText(config: Config, text: string, { sections }: ConfigFormat): string {
-  const written = mapOf(readSource(text, config.path).source?.value);
+/** One YAML document, which is a valid config again. */
+export function effectiveText(config: Config, { sections }: ConfigFormat): string {
+  const written = mapOf(config.written?.document);
   const [nodes, services] = [mapOf(written.nodes), mapOf(written.services)];
   const effective = {
     ...mapOf(withDefaults(fileSchema(nodeSchema, serviceSchema(sections, undefined)), written)),

@@ -3,12 +3,13 @@
  *
  * @module
  */
-import { dirname, isAbsolute, join } from "node:path";
+import { dirname, isAbsolute, join, resolve } from "node:path";
 import type { ConfigFormat } from "./format.ts";
 import { messageOf } from "../state/state_error.ts";
 import type { ConfigProblem, OwnFiles } from "./config.ts";
 import { readLimited, TOO_LARGE_HINT, TooLarge } from "./size_limit.ts";
 import { type ConfigReading, type LoadedFiles, namedFiles, parseConfig } from "./read.ts";
+import { parseSharedKeys, SHARED_FILE, type SharedKeys } from "./shared_keys.ts";
 
 export interface ConfigSearch {
   /** `-c FILE`: no other place is searched. */
@@ -23,12 +24,16 @@ export interface Loaded extends ConfigReading {
   readonly path: string;
   /** The file's text, for rendering problems; empty where none could be read. */
   readonly text: string;
+  /** The keys that the file shares with the others of its folder. */
+  readonly shared?: SharedKeys | undefined;
 }
 
 /** A path at which the config may be. If it is `named`, a missing file is an error. */
 interface Candidate {
   readonly path: string;
   readonly named?: "-c" | "$QUORATE_CONFIG" | "folder";
+  /** For a file of a folder, whose shared keys are read only once. */
+  readonly shared?: SharedKeys | undefined;
 }
 
 /** Where a config is looked for, in this order. */
@@ -65,7 +70,7 @@ export async function loadConfig(
 
 /** Reads one config file. Undefined if the file is missing and was not named explicitly. */
 export async function loadFile(
-  { path, named }: Candidate,
+  { path, named, shared: ofFolder }: Candidate,
   cwd: string,
   format: ConfigFormat,
   ownFiles?: () => Promise<OwnFiles>,
@@ -88,10 +93,32 @@ export async function loadFile(
   const own = ownFiles !== undefined && text.includes(".ts")
     ? await loadOwn(text, path, cwd, ownFiles)
     : undefined;
-  const reading = parseConfig(text, path, format, own, cwd);
+  const shared = named === "folder" ? ofFolder : await loadSharedKeys(dirname(path), cwd);
+  const reading = parseConfig(text, path, format, own, cwd, shared);
   const { services = [] } = reading.config ?? reading.checkable ?? {};
   for (const plugin of new Set(services.map((s) => s.plugin))) await plugin.load?.();
-  return { path, text, ...reading };
+  return { path, text, shared, ...reading };
+}
+
+/** Reads the keys that the configs of a folder share. Undefined if it has none. */
+export async function loadSharedKeys(folder: string, cwd: string): Promise<SharedKeys | undefined> {
+  const path = join(folder, SHARED_FILE);
+  const absolute = resolve(cwd, path);
+  const entry = await Deno.lstat(absolute).catch(() => undefined);
+  if (entry === undefined) return undefined;
+  try {
+    // In a folder such as /tmp, another user could name a command that Quorate would run.
+    const isOpenToAll = (((await Deno.stat(dirname(absolute))).mode ?? 0) & 0o002) !== 0;
+    if (isOpenToAll && entry.uid !== 0 && entry.uid !== Deno.uid()) {
+      throw new Error("it belongs to another user, and every user can write to its folder");
+    }
+    const { text, problem } = decode(await readLimited(absolute), path);
+    return problem === undefined ? parseSharedKeys(text, path) : { errors: [problem] };
+  } catch (error) {
+    return {
+      errors: unusable(path, { message: `cannot read the shared keys: ${reasonOf(error)}` }).problems,
+    };
+  }
 }
 
 function readHint(error: unknown, named: Candidate["named"]): string | undefined {

@@ -1,5 +1,5 @@
 /**
- * Loads a folder of configs. Each `*.yaml` is a separate config, with its own `ssh`, `nodes` and `lock`. A file with an
+ * Loads a folder of configs. Each `*.yaml` is a separate config, apart from the one with the shared keys. A file with an
  * error is left out of the run, and the others are used. The services and hosts of a broken file stay reserved, because
  * otherwise a typo could hand a running cluster to another file.
  *
@@ -18,10 +18,12 @@ import {
   type ConfigSearch,
   type Loaded,
   loadFile,
+  loadSharedKeys,
   notFound,
   reasonOf,
   unusable,
 } from "./find_file.ts";
+import { SHARED_FILE } from "./shared_keys.ts";
 import { limited, type Said } from "./source_positions.ts";
 
 interface LoadedConfigs {
@@ -48,11 +50,13 @@ export async function loadConfigs(
     if (typeof names === "string") {
       return { path, files: [unusable(path, { message: `cannot read the folder: ${names}` })] };
     }
-    if (names.length === 0) return { path, files: [unusable(path, EMPTY)] };
+    const shared = await loadSharedKeys(path, wanted.cwd);
+    const configs = names.filter((name) => name !== SHARED_FILE || shared === undefined);
+    if (configs.length === 0) return { path, files: [unusable(path, EMPTY)] };
     const files: Loaded[] = [];
     // The files are loaded one at a time, because an error is attributed to the playbook that is being loaded.
-    for (const name of names) {
-      const file = { path: join(path, name), named: "folder" } as const;
+    for (const name of configs) {
+      const file = { path: join(path, name), named: "folder", shared } as const;
       files.push(await loadFile(file, wanted.cwd, format, ownFiles) ?? notFound(wanted));
     }
     return { path, files: together(files) };
@@ -103,11 +107,11 @@ export function together(files: readonly Loaded[]): readonly Loaded[] {
     ({ file }) => file,
   );
   return files.map((file) => {
-    const { path, text, problemAt } = file;
+    const { path, text, shared, problemAt } = file;
     const own = conflicts.get(file);
     if (own === undefined || problemAt === undefined) return file;
     const errors = limited(own, ({ service, said }) => problemAt(["services", service], said, "key"));
-    return { path, text, problems: [...file.problems, ...errors] };
+    return { path, text, shared, problems: [...file.problems, ...errors] };
   });
 }
 

@@ -34,7 +34,8 @@ import { ConfigFindings } from "./findings.ts";
 import { optionProblems, sharedOnNodes } from "./shared_ports_and_paths.ts";
 import { type ConfigFormat, type PolicySection, readSections } from "./format.ts";
 import { outdentedKey } from "./outdented_key.ts";
-import { isMap, type Shape } from "./unknown_keys.ts";
+import { isMap, type Shape, withoutExtensions } from "./unknown_keys.ts";
+import { misplacedSharedKeys, type SharedKeys, withSharedKeys } from "./shared_keys.ts";
 import {
   fileSchema,
   nodeSchema,
@@ -100,17 +101,20 @@ export function parseConfig(
   format: ConfigFormat,
   own: LoadedFiles = NONE,
   cwd = ".",
+  shared?: SharedKeys,
 ): ConfigReading {
-  const { source, problems } = readSource(text, path);
-  if (source === undefined) return { problems };
-  if (source.value === null || source.value === undefined) {
-    return { problems: [...problems, source.problem("error", [], EMPTY)] };
-  }
+  const { source: written, problems } = readSource(text, path);
+  if (written === undefined) return { problems };
+  const isEmpty = written.value === null || written.value === undefined;
+  const noConfig = isEmpty ? EMPTY : misplacedSharedKeys(written.value, path);
+  if (noConfig !== undefined) return { problems: [...problems, written.problem("error", [], noConfig)] };
+  const source = withSharedKeys(written, shared?.source);
   const { config, findings, isComplete } = readValue(source, path, format, own, cwd);
   const foreign = [...own.plugins.values(), ...own.playbooks.values()].filter(isProblem);
   const all = [
     ...problems,
     ...foreign,
+    ...shared?.errors ?? [],
     ...(["error", "warning"] as const).flatMap((severity) =>
       limited(
         findings.filter((f) => (f.severity ?? "error") === severity),
@@ -147,9 +151,7 @@ function readValue(
   cwd: string,
 ) {
   const findings = new ConfigFindings(source);
-  const value = isMap(source.value)
-    ? Object.fromEntries(Object.entries(source.value).filter(([key]) => !key.startsWith("x-")))
-    : source.value;
+  const value = withoutExtensions(source.value);
   const top = findings.parse(
     fileSchema(unchecked(nodeSchema), unchecked(serviceSchema(format.sections, undefined))),
     value,

@@ -129,3 +129,7 @@ export function labelOf(place: Place): string {
   if (last === undefined) return "the file";
   return typeof last === "number" ? `${labelOf(place.slice(0, -1))}[${last}]` : last;
 }
+
+/** The document without its keys that begin with `x-`, which only hold anchors. */
+export const withoutExtensions = (value: unknown): unknown =>
+  isMap(value) ? Object.fromEntries(Object.entries(value).filter(([key]) => !key.startsWith("x-"))) : value;

@@ -5,6 +5,7 @@
  */
 import { isAbsolute, join } from "node:path";
 import type { Config } from "../../config/config.ts";
+import { SHARED_FILE } from "../../config/shared_keys.ts";
 import { TooLarge } from "../../config/size_limit.ts";
 import { together } from "../../config/folder.ts";
 import { type Loaded, loadFile } from "../../config/find_file.ts";
@@ -195,6 +196,11 @@ async function fileToEdit(cli: Cli, flags: GlobalFlags, name: string | undefined
   const isFolder = files.some((file) => file.path !== path);
   const [only] = files;
   const one = isFolder ? files.find((file) => relativePath(file) === name) : only;
+  if (isFolder && one === undefined && name === SHARED_FILE) {
+    throw new UsageError(
+      `${name} has no service, and so no plan. Open it in your editor, and then run \`quorate validate\``,
+    );
+  }
   if (isFolder && one === undefined) {
     const names = files.map(relativePath);
     throw new UsageError(

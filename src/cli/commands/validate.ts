@@ -28,10 +28,7 @@ export async function validate(
   if (read === undefined) return EXIT.config;
   if (flags.effective) {
     const { effectiveText } = await import("../../config/effective.ts");
-    const documents = read.files.flatMap(({ config, text }) =>
-      config !== undefined && read.configs.includes(config) ? effectiveText(config, text, configFormat) : []
-    );
-    cli.out.write(documents.join("---\n"));
+    cli.out.write(read.configs.map((config) => effectiveText(config, configFormat)).join("---\n"));
   } else if (!flags.quiet) print(cli, flags, read.configs.flatMap(configSummary));
   return withBroken(read, EXIT.ok);
 }

@@ -3,7 +3,8 @@
  *
  * @module
  */
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
+import { SHARED_FILE } from "../../config/shared_keys.ts";
 import type { Config } from "../../config/config.ts";
 import { acceptedConfigPath } from "../../manager/accepted_config.ts";
 import { applyWithJobs } from "../../manager/jobs.ts";
@@ -203,6 +204,7 @@ async function filesOf(
   return [
     ...new Set([
       path,
+      ...files.map((file) => join(dirname(file.path), SHARED_FILE)),
       ...imported,
       ...withErrors,
       ...keys.map((key) => key.replace(/^~/, home)),

@@ -66,7 +66,7 @@ function withoutDueBackup({ request, target }: ServiceRun, checked: Checked): Ch
     verdict.change.task === BACKUP;
   if (!isBackup || request !== undefined) return checked;
   const tasks = checked.input.tasks?.filter(({ name }) => name !== BACKUP);
-  const { input, verdict: hidden } = decide({ ...checked.input, target, tasks });
+  const { input, verdict: hidden } = decide({ ...checked.input, target: { ...target, policy: checked.input.target.policy }, tasks });
   return { ...checked, input, verdict: hidden };
 }
 

@@ -232,7 +232,8 @@ export interface Reasons {
   readonly leaseUnknown: Readonly<Record<never, never>>;
   /** The config has lost the end of the last accepted one, and no operator has confirmed that. */
   readonly configCutOff: Readonly<Record<never, never>>;
-  readonly paused: Readonly<Record<never, never>>;
+  /** `overdue`: a stated pause has outlasted its time, or its record cannot be read. */
+  readonly paused: { readonly overdue?: true };
   /** A change is due, and `policy.readOnly` is set. */
   readonly readOnly: Readonly<Record<never, never>>;
   /** A change is due and safe, and `policy.allow` lacks these kinds of work. `work`: the change in words. */

@@ -125,6 +125,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     ...byPlugin.storedFingerprints && { storedFingerprints: byPlugin.storedFingerprints },
     ...byPlugin.newestLog && { newestLog: byPlugin.newestLog },
     ...byPlugin.storedPositions && { storedPositions: byPlugin.storedPositions },
+    ...byPlugin.unshared && { unshared: byPlugin.unshared },
     ...byPlugin.logEnd && { logEnd: byPlugin.logEnd },
     ...byPlugin.storedMembers && { storedMembers: byPlugin.storedMembers },
     settings: byPlugin.settings,

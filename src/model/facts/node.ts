@@ -358,6 +358,11 @@ export interface NodeFacts {
    * it was rolled back (S32).
    */
   readonly storedPositions?: readonly Position[];
+  /**
+   * Set for data whose history no other member shares, and whose position `view.committed` lacks: a standalone server, a
+   * stopped cluster of one, or a member that has `neverJoined` a quorum. Only `rebuild` reads it (S15).
+   */
+  readonly unshared?: { readonly position: Position; readonly neverJoined?: true };
   /** The member list on the member's disk, if the check has read it. Without a quorum, it shows which disks have a vote. */
   readonly storedMembers?: readonly RecordedMember[];
   /** The service's own settings on the node, for `repairConfig`. */

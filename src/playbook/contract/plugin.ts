@@ -101,6 +101,8 @@ export interface NodeReading {
    * of the cluster must reach each of them, so the uncommitted end of a log does not qualify.
    */
   readonly storedPositions?: readonly Position[] | undefined;
+  /** The position of data that lists no other member, or has `neverJoined` a quorum. It lets `rebuild` judge another cluster's data. */
+  readonly unshared?: { readonly position: Position; readonly neverJoined?: true } | undefined;
   /**
    * Fingerprints that were read from the disk of a member that does not serve (S27). Leave out whatever is torn or
    * unreadable.

@@ -6,6 +6,7 @@
 import type { FailedHooks } from "../model/runs/failed_hook.ts";
 import type { Fleet, Reply } from "../model/io/fleet.ts";
 import type { BackupStatus } from "../model/policy/backup_policy.ts";
+import type { PauseRecord } from "../model/policy/pause.ts";
 import type { HostNode } from "../model/facts/node.ts";
 import type { Refusal } from "../model/problems/refusal.ts";
 import type { Disturbance } from "../model/facts/stability.ts";
@@ -33,6 +34,19 @@ export interface ReturnNotes {
   ageMs(on: string, node: string): Promise<number | undefined>;
 }
 
+/** The copies of the record of an operator's pauses. No method throws: a failed write returns its error. */
+export interface PauseCopies {
+  /** The text in the state directory. Undefined if there is none, and empty if it cannot be read. */
+  read(): string | undefined;
+  /**
+   * Replaces the record in the state directory, with no other write in between. `change` gets undefined for a damaged
+   * record, and returns undefined to leave it.
+   */
+  update(change: (stored: PauseRecord | undefined) => PauseRecord | undefined): Promise<string | undefined>;
+  /** Replaces the mark on a node, unless it is no longer the text that was `checked`. */
+  replaceOn(node: string, checked: string | undefined, record: PauseRecord): Promise<string | undefined>;
+}
+
 export interface Outside {
   readonly fleet: Fleet;
   /** The node checks that use `fleet`. All services of a run share them. */
@@ -49,6 +63,7 @@ export interface Outside {
   /** The lease of this service, if several managers share the service. Omitted if this is the only manager. */
   readonly leases?: Leases;
   readonly returns?: ReturnNotes;
+  readonly pauses?: PauseCopies;
   readonly failedHooks?: FailedHooks;
   /**
    * Publishes the addresses of these members for clients, and returns the error if that fails. `onChange` is called
@@ -108,6 +123,8 @@ export interface ServiceRun {
   readonly dismissesHooks?: boolean | undefined;
   /** The run adds the other members to the cluster that its `recover` or `restore` has started. */
   readonly afterRecovery?: true;
+  /** The run is a part of `recover` or `restore`, which a stated pause does not hold back. */
+  readonly passesPause?: true;
   /** Reads the current state of the backups. Only set if the config schedules backups. */
   backupStatus?(): BackupStatus;
 }

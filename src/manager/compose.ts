@@ -28,6 +28,7 @@ import { servicePaths } from "../state/paths.ts";
 import { copiesSize, dataSize } from "./data_size.ts";
 import { fleetWithSecrets, hereWithSecrets } from "./secrets/delivery.ts";
 import { Freezes } from "./freezes.ts";
+import { pauseCopies } from "./pause_copies.ts";
 import { returnNotes } from "./return_notes.ts";
 import { leasesOf } from "./leases.ts";
 import { bind } from "./registry.ts";
@@ -189,6 +190,7 @@ export function compose(
           ...ownBackups && { ownBackups },
           failedHooks: failedHooksIn(stateDir, service.name),
           returns: returnNotes(fleet, target.service),
+          pauses: pauseCopies(fleet, stateDir, target.service),
           ...reading,
           ...(leases && { leases }),
           ...(one.publish && { publish: publisher(one.publish, { service, target, format }, stateDir) }),

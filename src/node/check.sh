@@ -80,10 +80,10 @@ look_disk() {
 # Reads: marks (from look).
 look_rare_marks() {
 	[ ! -e "$marks/dependents" ] || tell stopped-dependents yes
-	[ ! -e "$marks/maintenance" ] || ask maintenance 0 look_mark "$marks/maintenance"
 	[ ! -e "$marks/accepted" ] || ask acceptance 0 look_mark "$marks/accepted"
-	[ ! -e "$marks/approval" ] || ask approval 0 look_mark "$marks/approval"
-	[ ! -e "$marks/witnesses" ] || ask witnesses 0 look_mark "$marks/witnesses"
+	for mark in maintenance approval pause witnesses; do
+		[ ! -e "$marks/$mark" ] || ask "$mark" 0 look_mark "$marks/$mark"
+	done
 }
 
 # Sets $pid, and checks that process.

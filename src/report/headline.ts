@@ -18,9 +18,9 @@ export const isRecovery = (change: NamedChange): boolean =>
 /** Whether an upgrade has paused because the config asks for that. That is a notice, not a problem. */
 export const isUpgradePause = ({ reason }: Refusal): boolean => reason?.kind === "upgradePaused";
 
-/** Whether the refusal is only a pause that the config asks for. */
+/** Whether the refusal is only a pause that an operator wants. */
 export const isPause = ({ reason }: Refusal): boolean =>
-  reason?.kind === "paused" || reason?.kind === "upgradePaused";
+  (reason?.kind === "paused" && !reason.overdue) || reason?.kind === "upgradePaused";
 
 const SETUP_FAULTS: ReadonlyMap<string, string> = new Map([
   ["foreignUnit", "a member has no unit of its own"],
@@ -98,7 +98,7 @@ export function situationOf(refusal: Refusal): string | undefined {
     case "tooFewMembers":
       return `the config lists only ${reason.listed === 1 ? "one member" : "two members"}`;
     case "paused":
-      return "changes are paused";
+      return reason.overdue ? "a pause is overdue" : "changes are paused";
     case "readOnly":
       return "a change is due, and must be made by hand";
     case "notAllowed":

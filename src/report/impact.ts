@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { pausedText } from "./warning_text.ts";
 import type { Diagnosis } from "../model/problems/diagnosis.ts";
 import {
   type Member,
@@ -40,8 +41,8 @@ export interface ShownPlan extends ServicePlan {
   readonly diagnoses?: readonly Diagnosis[];
   /** True if the plan is the dry run of a request, such as `restart`. */
   readonly isRequest?: boolean;
-  /** `policy.paused` is set. */
-  readonly paused?: boolean;
+  /** Set if the service is paused: what ends the pause. */
+  readonly paused?: string | undefined;
   /** The hosts outside the config that `apply` may change (S33). */
   readonly outsideHosts?: Target["outsideHosts"];
   /** The certificate files that `apply` writes before the changes, one line each. */
@@ -56,7 +57,7 @@ export function withImpacts(plan: ServicePlan, service: Service, target: Target)
   const impacts = plan.changes.map((planned) =>
     impactOf(planned, planned.before ?? plan.seen, service, target)
   );
-  return { ...plan, impacts, paused: target.policy.paused, outsideHosts: target.outsideHosts };
+  return { ...plan, impacts, paused: pausedText(target), outsideHosts: target.outsideHosts };
 }
 
 /** Adds the id to a plan of this service. */

@@ -16,7 +16,7 @@ import { changeText, shownChange, stepsText, tallyOf } from "./plan_change_block
 import { count, quorumLine } from "./format.ts";
 import type { ShownPlan } from "./impact.ts";
 import { blank, type Line, type Span } from "./lines.ts";
-import { PAUSED, warningLines } from "./warning_text.ts";
+import { warningLines } from "./warning_text.ts";
 import { outsideHostLines } from "./succession_text.ts";
 
 const PARTIAL = "More changes and restarts may follow. They can be planned only after those above.";
@@ -31,7 +31,7 @@ export function planText(plan: ShownPlan, verbose = false, options: ScreenOption
   return [
     [["bold", `${plan.name} (${plan.plugin}): `], headline(plan, assessment?.standing ?? [])],
     [["dim", "  state   "], quorumLine(state, plan.seen.quorum)],
-    ...(plan.paused ? [[["dim", "  paused  "], ["yellow", PAUSED]] as const] : []),
+    ...(plan.paused ? [[["dim", "  paused  "], ["yellow", plan.paused]] as const] : []),
     ...outsideHostLines(plan.outsideHosts),
     ...assessment && showsFirstScreen(plan)
       ? [

@@ -98,6 +98,7 @@ export function factsOf(world: World, host: Host): NodeFacts {
     ...maintenanceOn(world, host),
     ...readAcceptance(textOf(host.marks.get("accepted"))),
     ...readApproval(textOf(host.marks.get("approval"))),
+    ...host.marks.has("pause") && { pauseMark: textOf(host.marks.get("pause")) },
     ...readJoinRecord(textOf(host.marks.get("witnesses"))),
     ...storedPositionsOn(host),
     clockOffsetMs: host.clockMs,
@@ -131,6 +132,9 @@ const workOf = ({ time }: World, { peer, loadedAt }: Host): number =>
 
 const textOf = (mark: Mark | undefined): string =>
   [...mark ?? []].map(([key, value]) => `${key}=${value}\n`).join("");
+
+export const pauseMarkOn = ({ marks }: Host): string | undefined =>
+  marks.has("pause") ? textOf(marks.get("pause")) : undefined;
 
 /** A stopped member's disk shows what it has committed. Each model's view has only its own counter, so the others are ignored. */
 function storedPositionsOn({ process, volume: { disk } }: Host): Pick<NodeFacts, "storedPositions"> {

@@ -5,17 +5,18 @@
  * @module
  */
 import type { Checks } from "../engine/view/node_checks.ts";
-import type { Outside, ReturnNotes } from "../engine/outside.ts";
+import type { Outside, PauseCopies, ReturnNotes } from "../engine/outside.ts";
 import type { Store } from "../model/io/store.ts";
 import type { PathQuery, PathResult } from "../engine/probes/port_probe.ts";
 import type { Fleet, Reply, SessionReply } from "../model/io/fleet.ts";
 import type { Fingerprint, HostNode, NodeFacts } from "../model/facts/node.ts";
 import type { Memory, Observation, Target } from "../model/facts/observation.ts";
 import { memoryOf } from "../state/memory_format.ts";
+import { pauseLines, pauseMarkText, readPauses } from "../node/pause_mark.ts";
 import { unreached } from "../node/parse.ts";
 import type { Surveyed } from "../playbook/contract/plugin.ts";
-import { EMPTY_SHA256 } from "./commands.ts";
-import { factsOf, peersOf, surveyOf } from "./facts.ts";
+import { EMPTY_SHA256, pairs } from "./commands.ts";
+import { factsOf, pauseMarkOn, peersOf, surveyOf } from "./facts.ts";
 import { judgeSnapshot } from "./checks/hazards.ts";
 import type { Host } from "./host.ts";
 import { hashOf, isOpen, pathsIn } from "./inspections.ts";
@@ -38,6 +39,8 @@ const lucks = {
 /** What a state directory has about the service. */
 export class StoredState {
   memory: Memory = { attempts: {} };
+  /** The text of the record of pauses. */
+  pauses: string | undefined;
   /** A process holds the local lock. */
   busy = false;
   /** The newest verified snapshot, by the true time and by the manager's clock. */
@@ -194,6 +197,7 @@ export class Run {
       fleet,
       checks: this.#checks(),
       returns: this.#returns(),
+      pauses: this.#pauses(state),
       here: () => Promise.resolve(exited(0)),
       clock: {
         now: () => world.time.now,
@@ -204,6 +208,25 @@ export class Run {
       store,
       token: () => this.random.hex(32),
       holder: `${manager.name}:${this.id}`,
+    };
+  }
+
+  #pauses(state: StoredState): PauseCopies {
+    const { world, manager } = this;
+    return {
+      read: () => state.pauses,
+      update(change) {
+        const record = change(readPauses(state.pauses));
+        if (record !== undefined) state.pauses = pauseMarkText(record);
+        return Promise.resolve(undefined);
+      },
+      replaceOn: async (name, checked, record) => {
+        if (!await this.move(this.way(manager.name, name, CONNECT_MS))) return "it did not answer in time";
+        const host = world.host(name);
+        if (readPauses(checked) && pauseMarkOn(host) !== checked) return "another run has just changed it";
+        host.marks.set("pause", pairs(["quorate=1", ...pauseLines(record)]));
+        return undefined;
+      },
     };
   }
 

@@ -52,6 +52,8 @@ export function servicePaths(dir: string, service: string) {
     owner: join(dir, "owners", `${name}.json`),
     /** How to reach the members, even after their hosts were deleted from the config. */
     hosts: join(dir, "hosts", `${name}.json`),
+    /** The pauses of `maintain --pause`, and their ends. */
+    pauses: join(dir, "pauses", name),
     /** A temporary file that tests whether the disk has room. */
     writeTest: join(dir, "memory", `.probe-${name}`),
     /** Snapshots and their manifests, unless `backup.dir` is set. */
@@ -79,6 +81,7 @@ export function servicePaths(dir: string, service: string) {
     /** The local lock (S20). */
     lock: join(dir, "locks", name),
     alertsLock: join(dir, "locks", `.alerts-${name}`),
+    pausesLock: join(dir, "locks", `.pauses-${name}`),
     backupLock: join(dir, "locks", `.backup-${name}`),
     watchLock: join(dir, "locks", `.watch-${name}`),
     drillLock: join(dir, "drills", `${name}.lock`),

@@ -121,14 +121,17 @@ furtherTest(
     await set(site, "members", left);
     const advice = await advises(
       site,
-      /Set policy.paused: true, and stop ZooKeeper on all of n1, n2, n3. Set only these/,
+      /Run `quorate maintain \S+ --pause [^`]+`, and stop ZooKeeper on all of n1, n2, n3. Set only these/,
     );
     const { out } = await site.quorate("status");
     assert.match(
       out.replaceAll(/\s+/g, " "),
       /If (it is|they are) gone for good, keep the lost hosts powered off/,
     );
-    await set(site, "policy", { paused: true });
+    const [pause, resume] = [...advice.matchAll(/`quorate (maintain [^`]+)`/g)].map(([, line]) =>
+      line?.split(" ")
+    );
+    assert.equal((await site.quorate(...pause ?? assert.fail(advice))).code, 0);
     for (const host of left) await lab.must(host, "systemctl stop zookeeper");
     const [line] = /4lw\S+=\S+/.exec(advice) ?? assert.fail(advice);
     for (const host of left) {
@@ -139,7 +142,7 @@ furtherTest(
     }
     await zkServe(site.lab, ...left);
     await site.shell("n1", /`(set \/quorate "[^"]+")`/.exec(advice)?.[1] ?? assert.fail(advice));
-    await set(site, "policy", { paused: false });
+    assert.equal((await site.quorate(...resume ?? assert.fail(advice))).code, 0);
     await site.apply();
     await lab.boot("n4");
     await site.apply();

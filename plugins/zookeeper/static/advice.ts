@@ -65,7 +65,7 @@ export function shrinkByHand(options: ZooKeeperOptions, seen: Observation): Advi
   return advise(
     { keep: ["the lost hosts", "powered off"] },
     { note: "the list has to be changed by hand during a short outage" },
-    { set: "policy.paused: true" },
+    { run: `quorate maintain ${seen.service} --pause --for 2h --reason servers` },
     "and",
     { stop: "ZooKeeper", on: `all of ${hosts}` },
     { set: "only these servers as voters", in: "each zoo.cfg" },
@@ -78,7 +78,7 @@ export function shrinkByHand(options: ZooKeeperOptions, seen: Observation): Advi
     "then",
     { removeMember: "the lost nodes" },
     "and",
-    { removeKey: "policy.paused" },
+    { run: `quorate maintain ${seen.service} --resume` },
   );
 }
 
@@ -124,14 +124,14 @@ export function finishByHand(
     { if: "another server is down and still has its data", bringBack: "it" },
     "otherwise",
     { note: "the interrupted change of the list has to be finished by hand, during a short outage" },
-    { set: "policy.paused: true" },
+    { run: `quorate maintain ${seen.service} --pause --for 2h --reason servers` },
     { stopAndDisable: "ZooKeeper", on: diverged },
     adviseOn(hosts, advise({ set: `exactly these voters in zoo.cfg, each on a line of its own: ${lines}` })),
     { if: "a server has 0.0.0.0 as its own address", use: "that address in its own line" },
     { restart: `ZooKeeper on ${hosts}, in any order` },
     "and",
     { keep: ["it", "stopped"], on: diverged },
-    { once: "the ensemble serves again", removeKey: "policy.paused" },
+    { once: "the ensemble serves again", run: `quorate maintain ${seen.service} --resume` },
     "and",
     { again: true },
   );

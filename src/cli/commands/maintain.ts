@@ -1,9 +1,11 @@
 /**
- * `quorate maintain` takes a node out of service without risking a quorum, and brings it back.
+ * `quorate maintain` takes a node out of service without risking a quorum, and brings it back. With `--pause` and
+ * `--resume`, it pauses the changes of a whole service instead.
  *
  * @module
  */
 import { MaintainedHost, whyNot, withRequest } from "../../features/maintenance/host.ts";
+import { pauseCommand, resumeCommand } from "../../model/policy/pause.ts";
 import type { HostWork } from "../../model/runs/request.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { duration } from "../../model/text/duration.ts";
@@ -25,6 +27,8 @@ import { showRuns } from "./plan.ts";
 type MaintainFlags = RiskyFlags & {
   readonly done: boolean;
   readonly extend: boolean;
+  readonly pause: boolean;
+  readonly resume: boolean;
   readonly for?: number;
   readonly reason?: string;
 };
@@ -32,29 +36,53 @@ type MaintainFlags = RiskyFlags & {
 const DEFAULT_MS = 7_200_000;
 const LONGEST_REASON = 200;
 
+const nodeOrService = {
+  ...nodeArgument,
+  brief: "A node of the config; with --pause or --resume, a service",
+  async proposeCompletions(this: Cli, partial: string): Promise<readonly string[]> {
+    if (partial.startsWith("-")) return [];
+    const { nodes, services } = await this.names();
+    return [...nodes, ...services];
+  },
+} as const;
+
 export default command<MaintainFlags, string[]>("maintain", maintain, {
   flags: {
     done: toggle("End the maintenance: start the members, and wait until they are healthy"),
     for: {
       ...time,
       brief:
-        "End the maintenance automatically after this time, with an alert [default: 2h with a command; otherwise no end, and an alert after 2h]",
+        "End the maintenance automatically after this time, with an alert [default: 2h with a command; otherwise no end, and an alert after 2h]. With --pause: only send the alert",
     },
     reason: {
       ...anyText,
       placeholder: "TEXT",
-      brief: "The reason for the maintenance, shown in status and in refusals",
+      brief: "The reason for the maintenance or the pause, shown in status and in refusals",
     },
     extend: toggle("Set a new time for the end or the alert, for a node that is already in maintenance"),
+    pause: toggle("Pause all automatic changes of SERVICE, like policy.paused; needs --for and --reason"),
+    resume: toggle("End the pause of SERVICE"),
     ...riskyFlags,
   },
-  positional: { kind: "array", minimum: 1, parameter: nodeArgument },
+  positional: { kind: "array", minimum: 1, parameter: nodeOrService },
 });
 
 async function maintain(cli: Cli, flags: MaintainFlags, name = "", ...words: string[]): Promise<number> {
+  if ((flags.reason?.length ?? 0) > LONGEST_REASON) {
+    throw new UsageError(`--reason takes at most ${LONGEST_REASON} characters`);
+  }
+  if (flags.pause || flags.resume) {
+    const stated = statedPause(flags, name, words);
+    return await (await import("../pause.ts")).pauseOrResume(cli, flags, name, stated);
+  }
   const mistake = mistakeIn(flags, words, cli.escaped ?? 0);
   if (mistake !== undefined) throw new UsageError(mistake);
   const selection = await allServices(cli, flags);
+  const isNode = selection.configs.some(({ nodes }) => nodes.some((node) => node.name === name));
+  if (!isNode && selection.services.some(({ service }) => service.name === name)) {
+    const advice = flags.done ? `end its pause: ${resumeCommand(name)}` : `pause it: ${pauseCommand(name)}`;
+    throw new UsageError(`${name} is a service, not a node. To ${advice}`);
+  }
   const node = hostNamed(selection, name);
   return await withRequester(cli, flags, selection.services, async (requester) => {
     const host = new MaintainedHost(requester, node);
@@ -97,13 +125,31 @@ async function maintain(cli: Cli, flags: MaintainFlags, name = "", ...words: str
   });
 }
 
+/** The time and the reason of `--pause`, or undefined for `--resume`. Throws a usage error. */
+function statedPause(flags: MaintainFlags, service: string, words: readonly string[]) {
+  const { for: forMs, reason, resume } = flags;
+  const flag = resume ? "--resume" : "--pause";
+  if (words.length > 0) throw new UsageError(`${flag} takes one service, and no command`);
+  if (flags.done || flags.extend || flags.accept?.length || (resume && flags.pause)) {
+    throw new UsageError(
+      `to begin or extend a pause: ${pauseCommand(service)}. To end it: ${resumeCommand(service)}`,
+    );
+  }
+  if (resume) {
+    if ((forMs ?? reason) === undefined) return undefined;
+    throw new UsageError("--resume cannot be combined with --for or --reason");
+  }
+  if (forMs === undefined || !reason?.trim()) {
+    throw new UsageError("--pause needs a time and a reason, such as --for 2h --reason restore");
+  }
+  if (/\p{Cc}/u.test(reason)) throw new UsageError("--reason takes one line, without control characters");
+  return { forMs, reason: reason.trim() };
+}
+
 /** The usage error in the arguments, if any. `escaped` is the number of arguments after `--`. */
 function mistakeIn(flags: MaintainFlags, words: readonly string[], escaped: number): string | undefined {
   if (words.length > escaped) {
     return "maintain takes one node; to run a command on that node, put -- before the command";
-  }
-  if ((flags.reason?.length ?? 0) > LONGEST_REASON) {
-    return `--reason takes at most ${LONGEST_REASON} characters`;
   }
   const startsMaintenance = words.length > 0 || flags.extend || (flags.for ?? flags.reason) !== undefined;
   if (flags.done && startsMaintenance) {

@@ -8,7 +8,6 @@ import { approvalOf } from "../../engine/decision/plan_approval.ts";
 import type { Request } from "../../model/runs/request.ts";
 import { StateError } from "../../state/store.ts";
 import { worstExit } from "../../model/problems/exit_codes.ts";
-import type { ServicePlan } from "../../model/runs/plan.ts";
 import { planService } from "../../plan/plan.ts";
 import { type ShownPlan, withApproval, withImpacts } from "../../report/impact.ts";
 import type { Line } from "../../report/lines.ts";
@@ -111,9 +110,9 @@ async function planOf(
 /** The hosts that `apply` reboots under `policy.reboot`. */
 async function rebootsIn(
   { target, outside, request }: Composition,
-  { seen }: ServicePlan,
+  { seen, paused }: ShownPlan,
 ): Promise<Pick<ShownPlan, "reboots">> {
-  const { reboot, paused, readOnly } = target.policy;
+  const { reboot, readOnly } = target.policy;
   const isHeldBack = paused || readOnly !== undefined || !allows(target.policy, "reboot");
   if (reboot === undefined || request !== undefined || isHeldBack) return {};
   const { automaticStops } = await import("../../features/maintenance/automatic_stops.ts");

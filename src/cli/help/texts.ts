@@ -56,8 +56,8 @@ export const manual = {
   },
   maintain: {
     usage:
-      "NODE [--for DURATION] [--reason TEXT] [--extend] [--done] [--dry-run] [-o text|json] [-- COMMAND...]",
-    brief: "Take a node out of service safely, or bring it back",
+      "NODE|SERVICE [--for DURATION] [--reason TEXT] [--extend] [--done] [--pause] [--resume] [--dry-run] [-o text|json] [-- COMMAND...]",
+    brief: "Take a node out of service safely, or pause a service",
     examples: [
       ["maintain n2 --for 4h --reason firmware", "stops its members, if each quorum can spare them"],
       ["maintain n2 --done", "starts the members of n2, and waits until they are healthy"],
@@ -65,6 +65,8 @@ export const manual = {
         "maintain n2 -- apt-get -y upgrade",
         "stops the members, runs a command on n2, and starts the members again",
       ],
+      ["maintain metadata --pause --for 2h --reason restore", "stops no member; Quorate changes nothing"],
+      ["maintain metadata --resume", "ends that pause"],
     ],
   },
   reboot: {

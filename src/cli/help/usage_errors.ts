@@ -21,7 +21,7 @@ const flagsElsewhere: Readonly<Record<string, string>> = {
 
 const MEMBERS = "change `members:` in the config (`quorate edit`), then run `quorate apply`";
 const PAUSES =
-  "`policy.paused: true` in the config (`quorate edit`) pauses all changes; `quorate maintain` takes one host out of service";
+  "`quorate maintain SERVICE --pause --for DURATION --reason TEXT` pauses all changes, and `--resume` ends that";
 const SERVES = "`quorate apply` starts and repairs members";
 
 /**

@@ -23,6 +23,7 @@ import { withAllMissing } from "../probes/join_needs.ts";
 import { StabilityCounter } from "../probes/stability.ts";
 import { RemovalWindow } from "../memory/removal_window.ts";
 import { RunMemory } from "../memory/run_memory.ts";
+import { PauseSharing } from "../memory/shared_pause.ts";
 import { readReturns, shareReturns } from "../memory/shared_returns.ts";
 import { PositionTracker } from "../view/position_tracker.ts";
 import type { View } from "../view/view.ts";
@@ -50,6 +51,7 @@ export class Decider {
   readonly #positions: PositionTracker;
   readonly #counter: StabilityCounter;
   readonly #warningsAboutReturns = new Set<string>();
+  readonly #pauses = new PauseSharing();
   #hasAwaitedElection = false;
 
   /** The decider for a report. Call it before the nodes are checked, because another run may record a later position. */
@@ -78,7 +80,12 @@ export class Decider {
     const { view, stored, applying } = this;
     const { outside } = view.run;
     const settled = awaitsElection ? await this.#afterElection(checked) : checked;
-    if (applying !== undefined) await outside.beforeStoring?.(settled);
+    if (applying !== undefined) {
+      await outside.beforeStoring?.(settled);
+      for (const text of await this.#pauses.share(view.run, settled)) {
+        applying.emit({ event: "warned", text });
+      }
+    }
 
     const tracked = await this.#positions.track(settled, stored.now);
     let found = withConfigured(view, tracked.seen, stored.now);

@@ -7,6 +7,7 @@ import type { Input } from "../../classify/input.ts";
 import { tasksBeside } from "../../classify/upkeep/tasks.ts";
 import type { Memory, Observation } from "../../model/facts/observation.ts";
 import { removalsIn } from "../../rules/membership/s09_removal_limit.ts";
+import { withStatedPause } from "../memory/shared_pause.ts";
 import type { ServiceRun } from "../outside.ts";
 
 /**
@@ -14,11 +15,12 @@ import type { ServiceRun } from "../outside.ts";
  * or a feature has chosen, such as a recovery.
  */
 export function situationOf(
-  { service, target, outside, request }: ServiceRun,
+  run: ServiceRun,
   seen: Observation,
   memory: Memory = { attempts: {} },
 ): Input {
-  const known = { target, seen, memory, wallMs: outside.clock.wall() };
+  const { service, outside, request } = run;
+  const known = { target: withStatedPause(run, seen), seen, memory, wallMs: outside.clock.wall() };
   return {
     ...known,
     judge: service,

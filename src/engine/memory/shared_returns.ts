@@ -8,6 +8,7 @@
 import { memberOn, type Memory, type Observation, voters } from "../../model/facts/observation.ts";
 import { paused } from "../../rules/policy/s23_paused.ts";
 import type { ServiceRun } from "../outside.ts";
+import { withStatedPause } from "./shared_pause.ts";
 
 interface SharedReturns {
   /** The memory, in which the downtime counts that began before a note are reset. */
@@ -63,12 +64,15 @@ export async function readReturns(
 
 /** Writes a note that each of `nodes` has come back. Returns a warning for each note that no host could store. */
 async function noteReturns(
-  { target, outside: { returns } }: ServiceRun,
+  run: ServiceRun,
   seen: Observation,
   nodes: readonly string[],
 ): Promise<readonly string[]> {
+  const { returns } = run.outside;
   const hosts = hostsIn(seen);
-  if (returns === undefined || hosts.length === 0 || paused(target) !== undefined) return [];
+  if (returns === undefined || hosts.length === 0 || paused(withStatedPause(run, seen)) !== undefined) {
+    return [];
+  }
   const members = nodes.filter((node) => memberOn(seen, node) !== undefined);
   const warnings = await Promise.all(members.map(async (node) => {
     const written = await Promise.all(hosts.map((host) => returns.write(host, node)));

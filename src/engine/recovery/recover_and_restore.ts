@@ -14,7 +14,7 @@ import { subjectOf } from "../../model/runs/change.ts";
 import type { Happening, StepName } from "../../model/runs/event.ts";
 import { hasFailed } from "../../model/facts/member_process.ts";
 import type { HostNode, NodeFacts } from "../../model/facts/node.ts";
-import { type Observation, stepContext } from "../../model/facts/observation.ts";
+import { type Observation, stepContext, type Target } from "../../model/facts/observation.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";
 import { withoutElectionWait } from "../../node/check.ts";
 import { badOrder } from "../../rules/steps/order.ts";
@@ -27,6 +27,8 @@ import { type ApplyResult, begin, type End, type Held } from "../locks/run_lock.
 import { reportStart } from "../steps/change.ts";
 import { type ChangeEnd, failureText, runSteps } from "../steps/runner.ts";
 import { type Locks, nodeLocks } from "../locks/node_locks.ts";
+import { withStatedPause } from "../memory/shared_pause.ts";
+import { endOfPause } from "../../model/policy/pause.ts";
 import { remember } from "../memory/stored_memory.ts";
 import type { ServiceRun } from "../outside.ts";
 import { whyStopped } from "../steps/step_context.ts";
@@ -97,26 +99,25 @@ class RecoveryRun {
     if (notLost !== undefined) return notLost;
     let next: Attempt = first;
     while (next !== undefined && isProposal(next)) next = await this.#attempt(next, view, token);
-    return next ?? await this.#addOtherMembers();
+    return next ?? await this.#addOtherMembers(withStatedPause(this.run, first.seen));
   }
 
-  async #addOtherMembers(): Promise<End> {
+  async #addOtherMembers(present: Target): Promise<End> {
     // A recovery approves all work that is needed to rebuild the cluster, but not upgrades or tasks.
     const kinds = workKinds.filter((kind) => kind !== "upgrade" && kind !== "tasks");
-    const { policy } = this.run.target;
-    // Override `policy.paused`. The operator had to set it to roll the cluster back, and it would leave the new cluster
-    // with one member.
+    const { pause: _, ...policy } = present.policy;
+    // Override a pause. The operator needed it to roll the cluster back, and it would leave the new cluster with one
+    // member.
     const approved = policy.paused ? { ...policy, paused: false, allow: kinds } : approving(policy, kinds);
     const target = { ...this.run.target, policy: approved };
     const rest = await runLoop(
-      { ...this.run, target, afterRecovery: true },
+      { ...this.run, target, afterRecovery: true, passesPause: true },
       this.held,
       this.emit,
       this.stop,
     );
     if (policy.paused) {
-      const text =
-        "remove `policy.paused` from the config now. Until then, no run repairs this cluster or publishes it";
+      const text = `${endOfPause(present)} now. Until then, no run repairs this cluster or publishes it`;
       this.emit({ event: "warned", text, unplanned: true });
     }
     // The recovery itself counts as a change.

@@ -13,6 +13,8 @@ import type { CheckResult } from "../../model/runs/plan.ts";
 import { type Emergency, problemsIn, type Readiness } from "../../model/problems/readiness.ts";
 import type { Problem } from "../../model/problems/problem.ts";
 import { type Outlook, outlookOn } from "../../playbook/contract/node_tests.ts";
+import { withStatedPause } from "../../engine/memory/shared_pause.ts";
+import { endOfPause } from "../../model/policy/pause.ts";
 import type { ReadinessRun } from "../readiness/node_tests.ts";
 import type { Voter } from "../readiness/rule_checks.ts";
 import type { HostTests } from "./host_tests.ts";
@@ -100,14 +102,16 @@ export const adviceOf = ({ unblock }: Problem): Pick<Problem, "unblock"> =>
 
 /** Why Quorate would not even try this kind of work without an operator. */
 export function cannotAct(
-  { management, run: { target: { policy } } }: AuditInput,
+  { management, run, checked }: AuditInput,
   kind: WorkKind,
 ): Gap | undefined {
   if (management === undefined) return UNMANAGED;
+  const target = withStatedPause(run, checked.seen);
+  const { policy } = target;
   if (policy.readOnly !== undefined) {
     return { evidence: "it is read-only", unblock: "fix what policy.readOnly names, and remove that key" };
   }
-  if (policy.paused) return { evidence: "Quorate is paused", unblock: "policy.paused: false" };
+  if (policy.paused) return { evidence: "Quorate is paused", unblock: endOfPause(target) };
   const isAllowed = allows(policy, kind) ||
     (kind === "spare" && allows(policy, "add") && allows(policy, "remove"));
   if (!isAllowed) return { evidence: `policy.allow lacks ${kind}`, unblock: `add ${kind} to policy.allow` };

@@ -56,10 +56,9 @@ export const issuedFirst = (run: ManagedRun): RecoveryMethod["certificates"] => 
     };
   },
   async install(seen, held, emit, stop) {
-    // Override `policy.paused`. The operator has to set it for a restore, and it is only meant to block unattended
-    // work.
+    // Override a pause. The operator needs it for a restore, and it is only meant to block unattended work.
     const target = { ...run.target, policy: { ...approving(run.target.policy), paused: false } };
-    const pass = new CertificatePass({ ...run, target }, held, emit, stop);
+    const pass = new CertificatePass({ ...run, target, passesPause: true }, held, emit, stop);
     return await pass.carryOut(seen) ??
       (pass.failure === undefined ? undefined : { outcome: "failed", why: pass.failure });
   },

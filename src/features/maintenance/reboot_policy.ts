@@ -5,6 +5,7 @@
  * @module
  */
 import { checkReadOnly } from "../../engine/decision/read_only_check.ts";
+import { withStatedPause } from "../../engine/memory/shared_pause.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import { advise } from "../../model/advice/advise.ts";
 import type { Event } from "../../model/runs/event.ts";
@@ -69,9 +70,11 @@ const membersAndSpares = (
 const policiesOn = (host: MaintainedHost): readonly ServiceRun["target"]["policy"][] =>
   host.services().filter(({ run, node }) => membersAndSpares(run).some((n) => n.name === node)).map((
     { run },
-  ) => run.target.policy);
+  ) => withStatedPause(run).policy);
 
 async function isSteady(run: ServiceRun): Promise<boolean> {
-  const { verdict, seen } = await checkReadOnly({ ...run, service: { ...run.service, tasks: [] } });
-  return verdict.kind === "steady" && seen.members.every((m) => m.health === "healthy");
+  const { verdict, seen, input } = await checkReadOnly({ ...run, service: { ...run.service, tasks: [] } });
+  // `isAllowed` knows only the state directory. The next run copies a newer pause from the nodes into it.
+  const hasNewPause = input.target.policy.paused && !withStatedPause(run).policy.paused;
+  return !hasNewPause && verdict.kind === "steady" && seen.members.every((m) => m.health === "healthy");
 }

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { pauseCommand } from "../../model/policy/pause.ts";
 import { advise } from "../../model/advice/advise.ts";
 import { decide } from "../../model/advice/decision.ts";
 import { type Observation, voters } from "../../model/facts/observation.ts";
@@ -119,7 +120,10 @@ function unconfirmedCopy(
     : Object.values(seen.nodes).flatMap(({ node, process }) => process === "no" ? [] : node);
   const [first] = nodes;
   const stop = first !== undefined &&
-    advise({ set: "`policy.paused: true`" }, ",", { stop: "the service", on: nodes.join(", ") });
+    advise({ run: pauseCommand(seen.service, "restore") }, ",", {
+      stop: "the service",
+      on: nodes.join(", "),
+    });
   return broken("this copy is not confirmed, and may lack writes that a backup of its original has", [{
     ...problem,
     // A subject of its own sends an alert, even if the copy was reported while its original served.

@@ -70,13 +70,11 @@ export const afterPause = (record: PauseRecord, id: string, pause: Pause): Pause
 export const pauseIn = (record: PauseRecord): Pause | undefined =>
   record.flatMap(({ pause }) => pause ?? []).toSorted((one, other) => other.untilMs - one.untilMs)[0];
 
-/** Whether the pause holds work back as an operator has planned, so that nobody needs to be told. */
-export const isWithinItsTime = ({ isOverdue, damagedOn, isAlsoConfigured }: StatedPause): boolean =>
-  !isOverdue && damagedOn.length === 0 && !isAlsoConfigured;
-
-export const pauseCommand = (service: string): string =>
-  `quorate maintain ${service} --pause --for DURATION --reason TEXT`;
-export const resumeCommand = (service: string): string => `quorate maintain ${service} --resume`;
+/** With a `reason`, which must be one word, the command can be run as it is. */
+export const pauseCommand = (service: string, reason?: string): `quorate maintain ${string}` =>
+  `quorate maintain ${service} --pause --for ${reason ? `2h --reason ${reason}` : "DURATION --reason TEXT"}`;
+export const resumeCommand = (service: string): `quorate maintain ${string}` =>
+  `quorate maintain ${service} --resume`;
 
 /** A pause as the end of a sentence that begins with "db is paused". */
 export function pauseText({ pause, isOverdue, damagedOn }: Omit<StatedPause, "isAlsoConfigured">): string {
@@ -85,4 +83,15 @@ export function pauseText({ pause, isOverdue, damagedOn }: Omit<StatedPause, "is
   const time = `${new Date(pause.untilMs).toISOString().slice(0, 16)}Z`;
   const stated = `${isOverdue ? "past its end at" : "until"} ${time} (set by ${pause.by}: ${pause.reason})`;
   return damagedOn.length === 0 ? stated : `${stated}, and ${damage}`;
+}
+
+/** What an operator does so that a paused service is no longer paused, as a clause. */
+export function endOfPause(
+  { service, policy: { pause } }: {
+    readonly service: string;
+    readonly policy: { readonly pause?: StatedPause };
+  },
+): string {
+  const inConfig = pause?.isAlsoConfigured === false ? [] : ["remove `policy.paused` from the config"];
+  return [...inConfig, ...pause ? [`run \`${resumeCommand(service)}\``] : []].join(", and ");
 }

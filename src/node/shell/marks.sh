@@ -36,6 +36,23 @@ quorate_mark_place() {
 	quorate_mark "$place_mark_service" "$place_mark_key" "$quorate_lines" "$@"
 }
 
+# SERVICE EXPECTED LINE…: writes the mark `pause`, if its text is still EXPECTED. The word "damaged" matches any text. The writers
+# hold no lock of the service, so they take turns by a lock on the folder.
+quorate_mark_pause() (
+	service=$1 expected=$2
+	shift 2
+	dir=/var/lib/quorate/$service
+	umask 022
+	mkdir -p -- "$dir" || exit
+	exec 8<"$dir"
+	flock 8 || exit
+	if [ "$expected" != damaged ] && [ "$(cat -- "$dir/pause" 2>/dev/null)" != "$expected" ]; then
+		quorate_fail "another run has just changed $dir/pause"
+		exit
+	fi
+	quorate_mark "$service" pause "$@"
+)
+
 # SERVICE KEY…: deletes these marks, so that they stay deleted after a power cut.
 quorate_unmark() (
 	service=$1

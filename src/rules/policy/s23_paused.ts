@@ -1,5 +1,5 @@
 /**
- * S23: with `paused: true`, Quorate checks a service but does not change it. `readOnly:` does the same for a set-up that Quorate cannot
+ * S23: with `paused: true` or `maintain --pause`, Quorate checks a service but does not change it. `readOnly:` does the same for a set-up that Quorate cannot
  * change safely. `upgrade: { pause: before-last }` stops an upgrade before its last member, and `after-first`
  * after its first. Until then the upgrade can be given up
  * by putting the former binaries back.
@@ -11,18 +11,49 @@ import type { Change, VersionChange } from "../../model/runs/change.ts";
 import { deferral } from "../../model/policy/deferral.ts";
 import { CHANGING_MEMBERS } from "../../model/advice/manual_work.ts";
 import { memberText, type Observation, type Target, voters } from "../../model/facts/observation.ts";
+import { quorate } from "../../model/advice/remedy.ts";
+import { pauseCommand, pauseText, resumeCommand } from "../../model/policy/pause.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";
 
 /** The refusal while the service is paused. A read-only service counts as paused. */
 export function paused(target: Target): Refusal | undefined {
   if (target.policy.readOnly !== undefined) return readOnly(target);
   if (!target.policy.paused) return undefined;
+  const { service, policy: { pause } } = target;
+  if (pause !== undefined && !pause.isAlsoConfigured) {
+    return overduePause(target) ?? {
+      rule: "S23",
+      evidence: `${service} differs from the config, but is paused ${pauseText(pause)}`,
+      unblock: advise({ once: "nobody needs the pause", run: resumeCommand(service) }),
+      firstStep: advise({ wait: "until nobody needs the pause" }),
+      reason: { kind: "paused" },
+      remedies: [quorate("maintain", service, "--resume")],
+      actionable: false,
+    };
+  }
   return {
     rule: "S23",
     evidence: `${target.service} differs from the config, but is paused (policy.paused: true)`,
     unblock: advise({ to: "allow changes again", set: "paused: false" }),
     reason: { kind: "paused" },
     remedies: [{ do: "set", key: "policy.paused", value: false }],
+  };
+}
+
+/** The problem of a stated pause that has outlasted its time, or whose time is unknown. Only an operator ends it. */
+export function overduePause({ service, policy: { pause } }: Target): Refusal | undefined {
+  if (pause === undefined || (!pause.isOverdue && pause.damagedOn.length === 0)) return undefined;
+  return {
+    rule: "S23",
+    evidence: `${service} is paused ${pauseText(pause)}`,
+    unblock: advise(
+      { if: "nobody needs the pause", run: resumeCommand(service) },
+      "otherwise",
+      { run: pauseCommand(service) },
+    ),
+    firstStep: advise({ check: "that nobody needs the pause, which another `--pause` would extend" }),
+    reason: { kind: "paused", overdue: true },
+    remedies: [quorate("maintain", service, "--resume")],
   };
 }
 

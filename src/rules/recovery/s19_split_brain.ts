@@ -8,6 +8,7 @@
  *
  * @module
  */
+import { pauseCommand } from "../../model/policy/pause.ts";
 import { type AdviceStep, advise } from "../../model/advice/advise.ts";
 import { markAside } from "../../model/advice/procedures.ts";
 import { serves } from "../../model/quorum/member_lists.ts";
@@ -95,7 +96,7 @@ export function servesNow(
         situation,
         {
           to: "go back to a snapshot anyway",
-          do: advise("first", { set: "`policy.paused: true`" }),
+          do: advise("first", { run: pauseCommand(seen.service, "restore") }),
           soThat: "no run starts the members again",
         },
         "then",

@@ -19,6 +19,7 @@ const HARMLESS: Record<string, string> = {
   "src/manager/data_size.ts": "reads the size of the data",
   "src/manager/former_hosts/fleet.ts":
     "reads the machine id and the latch, and passes the scripts of others on",
+  "src/manager/pause_copies.ts": "writes the mark of a pause, which must work without a lock or a quorum",
   "src/manager/return_notes.ts": "writes a note in /run that only delays a replacement",
   "src/features/backup/snapshot_on_node.ts": "reads the checksum of a file that it has downloaded",
   "src/manager/watch/exit_trigger.ts": "waits for the exit of a process",

@@ -49,7 +49,7 @@ const mistakes = [
   ["repair", /there is no command repair: `quorate apply` starts and repairs members/],
   ["history", /there is no command history: `quorate journal`/],
   ["logs", /there is no command logs: `quorate journal`/],
-  ["pause", /there is no command pause: `policy\.paused: true`/],
+  ["pause", /there is no command pause: `quorate maintain SERVICE --pause/],
   ["snapshot", /there is no command snapshot: `quorate backup` takes .* `quorate snapshots` lists/],
   ["-c quorate.yaml", /there is no command after -c; see --help/],
   ["plan --ouput json", /--ouput.*did you mean --output/],

@@ -19,12 +19,14 @@ import { VETO } from "../veto.ts";
 export interface Hold {
   readonly policy?: object;
   readonly hasVeto?: true;
+  readonly hasStatedPause?: true;
   readonly inMaintenance?: string;
 }
 
 /** By the heading of their column. */
 export const holds: Readonly<Record<string, Hold>> = {
   "`paused`": { policy: { paused: true } },
+  "`--pause`": { hasStatedPause: true },
   "`readOnly`": { policy: { readOnly: "a test" } },
   "`allow: []`": { policy: { allow: [] } },
   // The simulated time begins on a Tuesday.
@@ -94,6 +96,10 @@ export class Scene implements Disposable {
     const adoption = applyIn(newRun(world, manager, random.fork(), subject.target), subject);
     assert.equal(await finished(world, adoption), "converged");
     this.edit({});
+    if (this.hold.hasStatedPause) {
+      const { code } = await this.#run("maintain", SERVICE, "--pause", "--for", "24h", "--reason", "a test");
+      assert.equal(code, 0, this.text);
+    }
     if (inMaintenance) assert.equal((await this.#run("maintain", inMaintenance)).code, 0, this.text);
   }
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { hostAndPort } from "../../model/network/endpoint.ts";
+import { endpointIn, hostAndPort } from "../../model/network/endpoint.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import { memberOn, type Observation } from "../../model/facts/observation.ts";
 import type { PathCell } from "../../model/network/path_matrix.ts";
@@ -31,7 +31,10 @@ export async function withRequiredPorts(
     const leaderPorts = run.service.ports?.(node).filter(({ onlyLeader }) => onlyLeader).map(({ port }) =>
       port
     );
-    const required = cell.ports.filter(({ port, use }) => use === "peer" && !leaderPorts?.includes(port));
+    const listed = listedPorts(seen, node.name);
+    const required = cell.ports.filter(({ port, use }) =>
+      use === "peer" && !leaderPorts?.includes(port) && (listed.length === 0 || listed.includes(port))
+    );
     // If several ports are required, one open port is enough, as with Ceph's two protocols.
     if (required.length === 0 || required.some(({ state }) => state !== "closed")) return cell;
 
@@ -50,6 +53,16 @@ export async function withRequiredPorts(
       ports: cell.ports.map((port) => required.includes(port) ? { ...port, ...fault } : port),
     };
   }));
+}
+
+/**
+ * The ports in the member's entry, in the cluster's list or else in its own. Peers use no other port, whatever the config
+ * says. Empty if the entry is unknown.
+ */
+function listedPorts(seen: Observation, node: string): readonly number[] {
+  const view = seen.nodes[node]?.view;
+  const entry = memberOn(seen, node) ?? view?.members?.find(({ id }) => id === view.identity?.memberId);
+  return entry?.peerUrls.flatMap((url) => endpointIn(url)?.ports ?? []) ?? [];
 }
 
 /**

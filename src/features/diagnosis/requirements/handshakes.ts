@@ -25,8 +25,12 @@ import shell from "./handshake.sh" with { type: "text" };
 /** The exit code of a handshake that was rejected. Any other failure leaves the result unknown. */
 const REJECTED = 1;
 
-interface FailedHandshake extends Pick<Path, "from" | "to"> {
-  readonly why: string;
+type Pair = Pick<Path, "from" | "to">;
+
+/** A handshake whose result is known. */
+interface Handshake extends Pair {
+  /** Why it has failed. Omitted if it has passed. */
+  readonly why?: string;
   /** The settings with which the peer restricts the certificates that it accepts. */
   readonly restrictions?: readonly string[];
 }
@@ -35,8 +39,8 @@ interface FailedHandshake extends Pick<Path, "from" | "to"> {
 export async function testHandshakes(
   run: ServiceRun,
   seen: Observation,
-  isTested: (pair: Pick<Path, "from" | "to">) => boolean,
-): Promise<readonly FailedHandshake[]> {
+  isTested: (pair: Pair) => boolean,
+): Promise<readonly Handshake[]> {
   const { service, outside } = run;
   const tests = peerPathsOf(run, seen).filter(isTested).flatMap((path) => {
     const command = commandFor(run, seen, path);
@@ -48,8 +52,9 @@ export async function testHandshakes(
       ...own.map(({ command }, index) => `ask tls.${index} 0 ${command} &`),
       "wait",
     ]);
-    return own.flatMap(({ to, port }, index): readonly FailedHandshake[] => {
+    return own.flatMap(({ to, port }, index): readonly Handshake[] => {
       const asked = asks[`tls.${index}`];
+      if (asked?.code === 0) return [{ from, to }];
       if (asked?.code !== REJECTED) return [];
       const tls = tlsPortsOn(run, to).find((candidate) => candidate.port === port);
       const restrictions = restrictionsOf(tls, seen.nodes[to]?.settings);
@@ -90,25 +95,55 @@ const NEEDED: readonly (readonly [why: RegExp, needed: string])[] = [
   [/issuer|unknown.ca|self.signed/i, "certificates from a CA that all members trust"],
 ];
 
-const neededAfter = ({ why, restrictions = [] }: FailedHandshake): string =>
+const neededAfter = ({ why = "", restrictions = [] }: Handshake): string =>
   NEEDED.find(([reason]) => reason.test(why))?.[1] ??
     `credentials that the others accept, or correct ${
       restrictions.join(" or ") || "the settings that restrict them"
     }`;
 
-/** Combines the failed handshakes into one cause, which quotes only the first failure. */
-export function handshakeProblems(failures: readonly FailedHandshake[]): readonly FailedTest[] {
-  const [first, ...others] = failures;
+const endsOf = ({ from, to }: Pair): readonly string[] => [from, to];
+
+/** The node whose certificate was rejected. Both nodes, if the reason does not say which. */
+function rejectedIn({ from, to, why = "" }: Handshake): readonly string[] {
+  if (/^the peer rejects|rejects the node's certificate/.test(why)) return [from];
+  return /peer's certificate|^the certificate of /.test(why) ? [to] : [from, to];
+}
+
+/**
+ * Combines the failed handshakes into one cause, which quotes only one failure. A handshake that passes clears both its
+ * nodes. If that does not tell the nodes apart, the cause names those whose certificates were rejected.
+ */
+export function handshakeProblems(handshakes: readonly Handshake[]): readonly FailedTest[] {
+  const failures = handshakes.filter(({ why }) => why !== undefined);
+  // A pair is cleared only if neither direction fails.
+  const cleared = new Set(
+    handshakes.filter(({ from, to }) =>
+      !failures.some((one) => endsOf(one).every((end) => end === from || end === to))
+    )
+      .flatMap(endsOf),
+  );
+  const uncleared = new Set(failures.flatMap(endsOf)).difference(cleared);
+  const isLocated = cleared.size > 0 && uncleared.size > 0;
+  const nodes = [...isLocated ? uncleared : new Set(failures.flatMap(rejectedIn))].sort();
+  // Such a node rejects a certificate that other members accept, so its own certificate is not the only fault.
+  const distrust = failures.find((one) => !rejectedIn(one).some((node) => nodes.includes(node)));
+  const first = distrust ?? failures[0];
   if (first === undefined) return [];
-  const nodes = [...new Set(failures.flatMap(({ from, to }) => [from, to]))].sort();
-  const alike = others.length === 1 ? ", as does one other" : `, as do ${others.length} others`;
+
+  const others = failures.length - 1;
+  const alike = others === 1 ? ", as does one other" : `, as do ${others} others`;
+  const cure = distrust === undefined ? advise({ give: [nodes.join(", "), neededAfter(first)] }) : advise({
+    correct: "the TLS files, their settings or the clock",
+    on: nodes.join(", "),
+    soThat: `they agree with those of ${[...cleared].sort().join(", ")}`,
+  });
   return [{
     nodes,
     certainty: "proven",
     evidence: `the TLS handshake or the login from ${first.from} to ${first.to} fails${
-      others.length === 0 ? "" : alike
+      others === 0 ? "" : alike
     }: ${first.why}`,
-    unblock: advise({ give: [nodes.join(", "), neededAfter(first)] }, "and", { restart: "there" }),
+    unblock: advise(cure, "and", { restart: "there" }),
     preconditions: nodes.map((node) => ({ kind: "certificateValid", node })),
     effect: { does: "restarts", nodes },
   }];

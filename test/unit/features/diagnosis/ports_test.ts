@@ -20,19 +20,22 @@ interface Case {
   /** The listening sockets of n1, as the kernel lists them. */
   readonly sockets?: readonly string[];
   readonly ageMs?: number;
+  /** The address of n1 in its own member list. */
+  readonly listedAt?: string;
 }
 
 /** Each cause, followed by its advice. */
-async function causesOf({ state, sockets = [], ageMs = 60_000 }: Case): Promise<readonly string[]> {
+async function causesOf({ state, sockets = [], ageMs = 60_000, listedAt }: Case): Promise<readonly string[]> {
   const out = ["32768 60999", ...sockets].join("\n");
   const run = {
     target: { nodes },
     service: { ports: () => [{ port: QUORUM_PORT, onlyLeader: true }, { port: ELECTION_PORT }] },
     outside: { checks: { logs: () => Promise.resolve({ sockets: { code: 0, out, err: "" } }) } },
   } as unknown as ServiceRun;
+  const own = listedAt && { identity: { memberId: "a" }, members: [{ id: "a", peerUrls: [listedAt] }] };
   const seen = {
     members: [],
-    nodes: { n1: { view: { leaderless: "yes" }, activity: { run: "7@1", ageMs } } },
+    nodes: { n1: { view: { leaderless: "yes", ...own }, activity: { run: "7@1", ageMs } } },
   } as unknown as Observation;
   const cell: PathCell = {
     from: "n2",
@@ -65,6 +68,15 @@ Deno.test("a port that only a leader opens, or that a young process has not open
   assert.deepEqual(await causesOf({ state: "closed", ageMs: 2_000 }), []);
   assert.deepEqual(await causesOf({ state: "closed", sockets: ["00000000:0F30"], ageMs: 2_000 }), []);
   assert.match((await causesOf({ state: "closed" })).join(), /listens on no port/);
+});
+
+// https://github.com/ceph/ceph-ansible/issues/690
+Deno.test("a closed port is no cause if the member is listed only at another one", async () => {
+  assert.deepEqual(await causesOf({ state: "closed", listedAt: "v1:10.0.0.1:6789" }), []);
+  assert.match(
+    (await causesOf({ state: "closed", listedAt: "10.0.0.1:2888:3888" })).join(),
+    /refuses connections/,
+  );
 });
 
 Deno.test("a port that is dropped, or refused although its member listens, has to be opened", async () => {

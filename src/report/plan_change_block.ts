@@ -17,6 +17,9 @@ import { damageError } from "../model/facts/member_process.ts";
 import { COLUMNS, wrapAroundCommands } from "./wrap.ts";
 import { strandingText } from "../model/network/client_text.ts";
 
+/** The keys under which plugins report the record of an unfinished upgrade as drift. They are not settings. */
+const UPGRADE_MARKS: readonly string[] = ["former", "release"];
+
 /** The replacement of the only voter just adds the new member. A later change removes the old one. */
 export function shownChange({ change, steps }: PlannedChange): Change {
   const keepsMember = change.case === "replace" && !steps.some(({ effect }) => effect === "removes");
@@ -90,6 +93,9 @@ function causeOf(change: Change): string {
         ...(change.peerUrl === undefined ? [] : ["the peer URL"]),
       ];
       if (keys.length === 0) return `the identity record on ${change.node.name} is missing or outdated`;
+      if (keys.every((key) => UPGRADE_MARKS.includes(key))) {
+        return `the upgrade of ${change.node.name} is not recorded as ended; that needs no restart`;
+      }
       return change.latchOnly
         ? `these are set for a later start, without a restart: ${keys.join(", ")}`
         : `settings differ from the config: ${keys.join(", ")}`;

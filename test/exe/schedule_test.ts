@@ -70,7 +70,7 @@ Deno.test("the timer repairs a killed member, sends one alert, and uninstalls cl
       /^systemd, every 60 s\n {2}config {2}\/etc\/quorate 100%\/it's \$HOME\.yaml\n {2}next {4}/,
     );
     assert.equal(shown.match(/: as `install` writes it$/gm)?.length, 3, shown);
-    assert.match(shown, /metadata {2}converged {2}.*restart stopped member n2/);
+    assert.match(shown, /metadata {2}converged {2}.*restart unhealthy member n2/);
     await type("Install the timer", ` -c ${SHELL_CONFIG} --every 2s`);
   });
 

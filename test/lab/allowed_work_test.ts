@@ -25,7 +25,7 @@ Deno.test("policy.allow holds back the work that it does not list", async (test)
     assert.equal((await lab.on(follower, "systemctl is-active etcd")).stdout.trim(), "inactive");
     assert.equal(sent().length, 1);
     assert.match(JSON.stringify(sent()), /quorate apply metadata --allow restart/);
-    assert.match(await site.prints(config, 0, "journal"), /would restart stopped member n/);
+    assert.match(await site.prints(config, 0, "journal"), /would restart unhealthy member n/);
     await site.exits(config, 3, "status --check");
     assert.match(await site.prints(config, 0, "plan --allow all"), /1 change pending/);
   });

@@ -60,7 +60,7 @@ export default q.withHooks(etcdPlaybook, { ${hook} });`,
 
     await lab.must("n3", "systemctl enable etcd");
     await until("n3 is started", async () => await metric('kind="repairCrashed"') === 1, LIMIT_MS);
-    assert.match(watch.stderr(), /restart stopped member n3 … done/);
+    assert.match(watch.stderr(), /restart unhealthy member n3 … done/);
     assert.deepEqual([await kinds("pager"), await kinds("chat"), await metric('member="n3"')], [
       ["refusal", "recovery"],
       ["change"],

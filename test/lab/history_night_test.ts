@@ -107,7 +107,7 @@ furtherTest("the incidents of a night match what was done to the cluster", async
     assert.match(crash.cause, /^n2 .*SIGQUIT/);
     assert.match(
       story(crash),
-      /`quorate watch --every 3s` \(\S+@\S+\) began: restart stopped member n2[^]*: done in/,
+      /`quorate watch --every 3s` \(\S+@\S+\) began: restart unhealthy member n2[^]*: done in/,
     );
 
     assert.ok(isWithin(loss, lossMs, editMs));

@@ -59,7 +59,9 @@ Deno.test("a plan does not list a later change that is in its back-off", async (
     config: { members: [...members, "n4"] },
     remembers: (stored, lastMs): Memory => ({ ...stored, attempts: { "add:n4": { count: 3, lastMs } } }),
   });
-  assert.deepEqual([listed, plan.refusals.map(({ rule }) => rule)], [["restart stopped member n2"], ["S8"]]);
+  assert.deepEqual([listed, plan.refusals.map(({ rule }) => rule)], [["restart unhealthy member n2"], [
+    "S8",
+  ]]);
 });
 
 Deno.test("a plan lists one change that takes back an interrupted upgrade", async () => {

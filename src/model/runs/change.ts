@@ -312,7 +312,7 @@ export const nameIn = ({ case: kind, subject, latchOnly }: NamedChange): NamedCh
 export function changeTitle({ case: kind, subject, latchOnly }: NamedChange): string {
   switch (kind) {
     case "repairCrashed":
-      return `restart stopped member ${subject}`;
+      return `restart unhealthy member ${subject}`;
     case "repairWiped":
       return `rejoin ${subject} after data loss`;
     case "repairConfig":

@@ -22,7 +22,7 @@ for (const service of ["etcd", "zookeeper", "ceph-mon"]) {
     const changes = [
       "bootstrap n1,n2,n3",
       "add n5",
-      "restart stopped member n1",
+      "restart unhealthy member n1",
       service === "etcd" ? "rejoin n2 after data loss" : "add n2",
       "replace n3→n6",
       "remove n5",

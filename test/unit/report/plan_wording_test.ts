@@ -132,3 +132,14 @@ Deno.test("a comment that names no tool is not reported as a tool", () => {
     "Chef",
   ]);
 });
+
+Deno.test("the record of an unfinished upgrade is not shown as a setting", () => {
+  const config = target("n1 n2 n3", HOSTS);
+  const service: Service = {
+    ...fakeService,
+    drift: ({ node }) => ({ settings: {}, ...node === "n2" && { firstStart: { former: "is not needed" } } }),
+  };
+  const plan = printed(config, cluster(config, "n1 n2 n3"), service);
+  assert.match(plan, /the upgrade of n2 is not recorded as ended/);
+  assert.doesNotMatch(plan, /restart: former/);
+});

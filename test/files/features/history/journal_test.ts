@@ -83,7 +83,7 @@ for (const release of RELEASES) {
     const list = await run("journal");
     assert.deepEqual([list.code, list.err], [0, ""]);
     const [, id = ""] =
-      /(\w{8}) +metadata +converged .* restart stopped member n2.*\n.* quorumLost /.exec(list.out) ??
+      /(\w{8}) +metadata +converged .* restart unhealthy member n2.*\n.* quorumLost /.exec(list.out) ??
         assert.fail(list.out);
     assert.match((await run("journal", id)).out, /n2 … done in .* \[\d\d:\d\d:\d\d\]\n/);
     const { out: verbose } = await run("journal", "-v");

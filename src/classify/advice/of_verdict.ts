@@ -15,6 +15,7 @@ import { isRoutine } from "../assessment/pending.ts";
 import type { CandidateWay } from "./candidate.ts";
 import type { Copies } from "./copies.ts";
 import { blockedPathsOf } from "./member.ts";
+import { ownAdvice } from "./own_advice.ts";
 import { tryRungs, waysPast } from "./way_out.ts";
 
 export const curesAlarm = (change: Change): boolean => change.case === "task" && change.cures !== undefined;
@@ -36,7 +37,7 @@ export function waysOfVerdict(
     return waysPast(input, [failure, ...alarms(input.seen)], copies);
   }
 
-  const { open: ways } = tryRungs(input, verdict, copies);
+  const ways = withWaitingEdit(input, tryRungs(input, verdict, copies).open);
   // The verdict can only advise a search for the cause, so a known cause comes first.
   const reason = problems[0]?.reason;
   if (reason?.kind === "notServing") return [...waysForKnownCause(input, reason.node), ...ways];
@@ -49,6 +50,19 @@ export function waysOfVerdict(
   // operator afterwards.
   const leavesAlarms = verdict.kind === "change" && !curesAlarm(verdict.change);
   return leavesAlarms ? [...ways, ...waysPast(input, alarms(input.seen), copies)] : ways;
+}
+
+/** If the config already takes a lost host out, the operator has given it up. The next action lets that edit through. */
+function withWaitingEdit(input: Input, ways: readonly CandidateWay[]): readonly CandidateWay[] {
+  const edits = ways.flatMap(({ action }) =>
+    action.kind === "waitingEdit" && !input.seen.nodes[action.node]?.reached ? [action] : []
+  );
+  if (edits[0] === undefined) return ways;
+  const isGivenUp = (node: string | undefined): boolean => edits.some((edit) => edit.node === node);
+  const others = ways.filter(({ node, preconditions }) =>
+    !isGivenUp(node) && !preconditions.some((one) => "node" in one && isGivenUp(one.node))
+  );
+  return [ownAdvice(input, edits[0].hold), ...others];
 }
 
 /**

@@ -76,7 +76,15 @@ Deno.test("a lost host is replaced outside the window only if the edit answers i
   const waited = situation("n1 n2 n4", three, WINDOW, lost, withLeavingVoters(memory, seen, edited));
   const { verdict, ways } = assess(waited);
   assert.equal(text(verdict), "refused S4 S23");
-  assert.match(ways.map((way) => way.text).join("\n"), /takes n3 out waits.*--allow add,remove/);
+  assert.match(ways[0]?.text ?? "", /--allow add,remove/);
+});
+
+Deno.test("if the replacement of a lost host needs an approval, that is the only action", () => {
+  const { memory, seen, target: edited } = situation("n1 n2 n4", three, REPAIRS);
+  const remembered = withLeavingVoters(memory, seen, edited);
+  const { ways } = assess(situation("n1 n2 n4", three, REPAIRS, over(["n3"], unreachable), remembered));
+  assert.deepEqual(ways.map(({ command }) => command), [["apply", "kv", "--allow", "add,remove"]]);
+  assert.doesNotMatch(ways[0]?.text ?? "", /bring n3 back/);
 });
 
 Deno.test("a lost host is not removed outside the window if the cluster gains nothing by that", () => {

@@ -7,12 +7,14 @@ import type { ServiceRun } from "../engine/outside.ts";
 import { adopt } from "../features/adopt/adopt.ts";
 import { withoutCache } from "../features/audit/tool_cache.ts";
 import { compose, type Composition } from "../manager/compose.ts";
+import { statesCause } from "../model/problems/causes.ts";
 import { findCause } from "../model/problems/diagnosis.ts";
+import { nodesOf } from "../model/problems/problem.ts";
 import type { HostNode } from "../model/facts/node.ts";
 import { memberOn, type Observation } from "../model/facts/observation.ts";
 import { withCaution } from "../model/advice/manual_work.ts";
 import { remarkLines } from "../features/adopt/report.ts";
-import { diagnosisText } from "../report/diagnosis_text.ts";
+import { diagnosisText, guessesOf } from "../report/diagnosis_text.ts";
 import { blank, type Line } from "../report/lines.ts";
 import { pathMatrixText } from "../report/path_matrix.ts";
 import { ratesText } from "../report/rates_text.ts";
@@ -109,7 +111,10 @@ async function explanationOf(run: Composition, node: HostNode, scope: Pick<Scope
   const health = memberOn(seen, node.name)?.health ?? null;
   // Do not advise the command that is running. The other options are only alternatives to it.
   const ways = assessment.ways[0]?.instruction === findCause(node.name) ? [] : assessment.ways;
+  const isExplained = [...assessment.causes ?? [], ...assessment.problems.filter(statesCause)]
+    .flatMap(nodesOf).includes(node.name);
   return {
+    guesses: isExplained ? [] : guessesOf(diagnosis),
     headline: health === null ? unlistedText(seen, node.name) : HEALTH[health],
     screen: { seen, assessment: { ...assessment, ways } },
     service: { name, plugin, health, diagnosis, ...paths && { paths } },
@@ -141,11 +146,12 @@ async function report(
 ): Promise<number> {
   const services = explanations.map(({ service, screen }) => ({
     ...service,
-    ...options && { assessment: assessmentJson(screen.assessment, options) },
+    ...options &&
+      { assessment: assessmentJson(screen.assessment, { ...options, explained: service.diagnosis.node }) },
   }));
   const text = () =>
     explanations.flatMap((
-      { headline, screen, service: { name, plugin, diagnosis, paths } },
+      { headline, guesses, screen, service: { name, plugin, diagnosis, paths } },
       at,
     ): readonly Line[] => [
       ...at === 0 ? [] : [blank],
@@ -154,10 +160,13 @@ async function report(
         `${diagnosis.node} `,
         headline,
       ],
+      ...guesses.map((guess): Line => [["yellow", `  ${guess}`]]),
       ...diagnosisText(diagnosis),
       ...diagnosis.rates === undefined ? [] : [blank, ...ratesText(diagnosis.node, diagnosis.rates)],
       ...paths === undefined ? [] : [blank, ...pathMatrixText(paths)],
-      ...options && screen.assessment.problems.length > 0 ? screenBody(screen, options) : [],
+      ...options && screen.assessment.problems.length > 0
+        ? screenBody(screen, { ...options, explained: diagnosis.node })
+        : [],
     ]);
   await printDocument(cli, flags, { schemaVersion: 1, checked: new Date().toISOString(), services }, text);
   return services.some(({ diagnosis: { findings, gaps } }) => findings.length === 0 && gaps.length > 0)

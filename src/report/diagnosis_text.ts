@@ -3,7 +3,12 @@
  *
  * @module
  */
-import { type Diagnosis, type DiagnosisFinding, SUMMARY_LINES } from "../model/problems/diagnosis.ts";
+import {
+  bottleneckOf,
+  type Diagnosis,
+  type DiagnosisFinding,
+  SUMMARY_LINES,
+} from "../model/problems/diagnosis.ts";
 import { blank, type Line } from "./lines.ts";
 
 const findingLine = (indent: string) => ({ kind, text, time }: DiagnosisFinding): Line => [
@@ -24,6 +29,16 @@ export const diagnosisSummary = ({ node, findings, gaps }: Diagnosis): readonly 
     ...findings.slice(0, SUMMARY_LINES).map(findingLine("    ")),
     ...findings.length === 0 ? gaps.slice(0, SUMMARY_LINES).map(gapLine("    ")) : [],
   ];
+
+/** What may be wrong with a member: its leading difference, and its first bottleneck. Only `explain NODE` shows this. */
+export function guessesOf(diagnosis: Diagnosis): readonly string[] {
+  const { lead, rates } = diagnosis;
+  const slow = bottleneckOf(diagnosis);
+  return [
+    ...slow === undefined ? [] : [`Probably ${slow.subject}: over ${rates?.seconds} s, ${slow.evidence}.`],
+    ...lead?.suspect === undefined ? [] : [`Probably: ${lead.suspect}.`],
+  ];
+}
 
 export function diagnosisText({ findings, peers, healthyAt, gaps }: Diagnosis): readonly Line[] {
   const compared = [

@@ -16,11 +16,11 @@ import { isSplit, nodesOf, type Problem } from "../model/problems/problem.ts";
 import type { Quorum } from "../model/quorum/quorum.ts";
 import { isRefusal } from "../model/problems/refusal.ts";
 import { type Rung, startsNewCluster, type Way } from "../model/advice/way.ts";
-import { probableCause } from "./cause.ts";
 import { diagnosisSummary } from "./diagnosis_text.ts";
 import { failures } from "./format.ts";
 import { blank, type Line } from "./lines.ts";
 import { type Quotation, quotationsOf } from "./log_section.ts";
+import { memberStates } from "./member_states.ts";
 import { actionOf, type Invocation } from "./next_action.ts";
 import { sentence } from "./sentence.ts";
 import { wrap, wrapAroundCommands } from "./wrap.ts";
@@ -132,19 +132,21 @@ export function sectionsOf(
   ];
 }
 
-/** What is wrong, what the members say, and why. A tested cause replaces every guess. */
+/** What is wrong, what the members say, and which tests have failed. Guesses are only in `quorate explain NODE`. */
 function evidenceSections(
   { problems, causes = [] }: ScreenInput["assessment"],
   diagnoses: readonly Diagnosis[],
 ): readonly Section[] {
   if (problems[0] === undefined) return [];
+  const faulty = nodesOf(problems[0]);
   const paragraphs = new Set(problems.map((problem) => problemText(problem, causes)));
-  const quotations = quotationsOf(diagnoses, nodesOf(problems[0]));
-  const guess = statesCause(problems[0]) ? undefined : probableCause(diagnoses, nodesOf(problems[0]));
-  const why = causes.length > 0 ? causes.map(({ evidence }) => sentence(evidence)) : [guess ?? []].flat();
-  const sections: Section[] = [{ label: "Problem", paragraphs: [...paragraphs] }];
+  const states = causes.length > 0 || statesCause(problems[0]) ? [] : memberStates(diagnoses, faulty);
+  const quotations = quotationsOf(diagnoses, faulty);
+  const sections: Section[] = [{ label: "Problem", paragraphs: [...paragraphs, ...states] }];
   if (quotations.length > 0) sections.push({ label: "Log", paragraphs: [], quotations });
-  if (why.length > 0) sections.push({ label: "Cause", paragraphs: why });
+  if (causes.length > 0) {
+    sections.push({ label: "Cause", paragraphs: causes.map(({ evidence }) => sentence(evidence)) });
+  }
   return sections;
 }
 

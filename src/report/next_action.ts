@@ -17,6 +17,8 @@ export interface Invocation {
   readonly args?: readonly string[] | undefined;
   /** Set if the members are only a guess from the settings: the commands that repeat the search with one more host. */
   readonly widerSearch?: readonly string[] | undefined;
+  /** The node that this command explains. No advice refers to the command that is running. */
+  readonly explained?: string | undefined;
 }
 
 /** A command of Quorate for the config of this invocation. */
@@ -46,10 +48,12 @@ function commandsOf(service: string, way: Way, invocation: Invocation): readonly
 }
 
 /**
- * Adapts the commands in a text for use without a config: `explain` gets the same search flags as `audit`, and a
+ * Adapts the commands in a text to the invocation. Without a config, `explain` gets the same search flags as `audit`, and a
  * restart needs `init` first.
  */
-export function withSearch(text: string, { search }: Invocation): string {
+export function withSearch(advice: string, { search, explained }: Invocation): string {
+  const running = `\`quorate explain ${explained}\``;
+  const text = advice.replaceAll(`with ${running}`, "above").replaceAll(running, "the evidence above");
   if (search === undefined) return text;
   const withNode = (command: string, topic: string): string =>
     PROCEDURES.some((name) => name === topic) ? command : `\`quorate explain ${topic} ${search}\``;

@@ -191,11 +191,10 @@ const statements: Readonly<
       cells,
       ({ fullSize }) => `${fullSize.bytes}`,
       (same, bytes) => ({
-        measured:
-          `packets of ${bytes} bytes from ${sources(same)} to ${
-            targets(same)
-          } are lost, but small ones arrive: ` +
-          "the MTU of the path is probably lower than that of the interfaces",
+        measured: `packets of ${bytes} bytes from ${sources(same)} to ${
+          targets(same)
+        } are lost, but small ones arrive`,
+        guess: "the MTU of the path is probably lower than that of the interfaces",
       }),
     ),
 };

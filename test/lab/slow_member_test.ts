@@ -20,8 +20,9 @@ furtherTest("the reports name the follower with a stalling disk or a lossy link"
     {
       await using _fault = await slowFlushes(400)(site, host);
       for (const command of ["status", "audit", "plan"]) {
-        assert.match(await screen(command), new RegExp(`Cause Probably the disk of ${host}:`));
+        assert.match(await screen(command), new RegExp(`Problem .*On ${host}, over \\d+ s, `));
       }
+      assert.match(await screen("explain", host), new RegExp(`Probably the disk of ${host}:`));
     }
     const explained = await screen("explain", host);
     assert.match(explained, /time in stalled I\/O \d+% \d+% \d+%/);
@@ -35,7 +36,8 @@ furtherTest("the reports name the follower with a stalling disk or a lossy link"
       host,
       "iptables -vnxL INPUT | awk '/DROP/ && $1 > 100 { found = 1 } END { exit !found }'",
     );
-    assert.match(await screen("status"), new RegExp(`Cause Probably the network (of|between) ${host}\\b`));
+    assert.match(await screen("status"), new RegExp(`Problem .*${host} .*is slower`));
+    assert.match(await screen("explain", host), new RegExp(`Probably the network (of|between) ${host}\\b`));
   });
   await client.judged(THREE);
 });

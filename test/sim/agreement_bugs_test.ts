@@ -39,6 +39,13 @@ const bugs: readonly Mutant[] = [
     "const problems = []",
   ),
   bug(
+    "the screen guesses why a member is down",
+    invariants.guess,
+    "report/first_screen",
+    "paragraphs: [...paragraphs, ...states]",
+    'paragraphs: [...paragraphs, "Probably the disk."]',
+  ),
+  bug(
     "the check before a plan ignores a pause",
     invariants.plan,
     "engine/decision/read_only_check",

@@ -48,6 +48,11 @@ export const actions: readonly Action[] = [
   { kind: "readLog", nodes: ["n1"], sentence },
   // @ts-expect-error A cure needs the evidence of its failed test.
   { kind: "cure", tests: [{ unblock, preconditions: [] }] },
+  // @ts-expect-error A guess is no failed test.
+  { kind: "cure", tests: [{ ...curable, nodes: ["n1"], certainty: "probable" }] },
+  // @ts-expect-error A failed test names its nodes.
+  { kind: "cure", tests: [{ ...curable, certainty: "proven" }] },
+  { kind: "cure", tests: [{ ...curable, nodes: ["n1"], certainty: "proven" }] },
   // @ts-expect-error A failed test needs its cure.
   { kind: "cure", tests: [{ evidence: "the port is closed" }] },
 ];

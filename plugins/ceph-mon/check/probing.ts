@@ -8,8 +8,6 @@
  * @module
  */
 import { type AdviceText, advise, type Asks, outputOf, type Problem } from "quorate";
-import { placeOf } from "../options.ts";
-import { keyCommand } from "../settings/cephx.ts";
 import { ipsOf } from "../settings/public_network.ts";
 import type { MonitorStatus } from "./mon_status.ts";
 
@@ -17,15 +15,8 @@ import type { MonitorStatus } from "./mon_status.ts";
 const IP_AND_PORT = /(?:\[[\da-f:]+\]|[\d.]{7,}):\d+/;
 /** Addresses such as `127.0.1.1`. */
 const LOOPBACK = /^(127\.|::1$)/;
-/** The log line of a monitor whose login another monitor rejects with errno 13, or, with the protocol v1, whose key differs. */
-const LOGIN_DENIED = /handle_auth_bad_method .*\(13\)|verify_authorizer could not decrypt ticket/;
 
 type CurableProblem = Problem & { readonly unblock: AdviceText };
-
-export function probingProblems(asks: Asks, status: MonitorStatus | undefined): readonly CurableProblem[] {
-  if (status?.state !== "probing") return [];
-  return [loopbackProblem(asks, status), keyRejected(asks, status)].filter((found) => found !== undefined);
-}
 
 /** A monitor listens where its map says, and uses `public_addr` only if the map has no address for it. */
 export function loopbackProblem(asks: Asks, status: MonitorStatus | undefined): CurableProblem | undefined {
@@ -54,19 +45,4 @@ function loopbackAdvice({ epoch, hasSeedMap }: MonitorStatus, isInMonmap: boolea
     ".",
     { note: 'it has never been in a quorum, so "Manual Deployment" in the documentation of Ceph applies' },
   );
-}
-
-function keyRejected(asks: Asks, { name }: MonitorStatus): CurableProblem | undefined {
-  const log = `${asks["running-files"]?.out}\n${asks["running-log"]?.out}`;
-  const { dataDir } = placeOf(name);
-  if (!LOGIN_DENIED.test(log)) return undefined;
-  return {
-    evidence:
-      `other monitors reject its login, so the mon. key in ${dataDir}/keyring probably differs from theirs`,
-    unblock: advise(
-      { write: ["the cluster's key", "that file"], with: keyCommand(dataDir) },
-      "and",
-      { restart: "the monitor" },
-    ),
-  };
 }

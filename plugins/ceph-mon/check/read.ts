@@ -35,7 +35,7 @@ import {
   readStatus,
   versionIn,
 } from "./mon_status.ts";
-import { probingProblems } from "./probing.ts";
+import { loopbackProblem } from "./probing.ts";
 import { proofOf } from "./proof.ts";
 import { storeNotices } from "../tasks/backup.ts";
 import { versionNotices } from "../upgrade/interrupted.ts";
@@ -115,10 +115,10 @@ export function readMonitor(asks: Asks, id: string, node: string): NodeReading {
       ...monHostNotices(asks, status),
       ...dropInNotices(asks, running, id),
       ...fsidNotices(asks, typeof disk === "object" ? disk.clusterId : undefined),
-      ...probingProblems(asks, status).map(({ evidence, unblock }) =>
+      ...[loopbackProblem(asks, status) ?? []].flat().map(({ evidence, unblock }) =>
         ({
           code: "network",
-          certainty: "probable",
+          certainty: "proven",
           text: evidence,
           cure: unblock,
           effect: { does: "restarts" },
@@ -196,7 +196,7 @@ const isTimedOut = (asked: Asked | undefined): boolean =>
 function troubleOf(asks: Asks, status: MonitorStatus | undefined, linearizable: Tri): string | undefined {
   if (status === undefined) return lastErrorOf(asks.status) ?? "its admin socket gave an incomplete answer";
   if (status.state === "probing") {
-    return probingProblems(asks, status)[0]?.evidence ?? "the monitor is searching for the other monitors";
+    return loopbackProblem(asks, status)?.evidence ?? "the monitor is searching for the other monitors";
   }
   if (status.state === INITIALIZING) return "the monitor is starting, and does not listen yet";
   if (status.state === "synchronizing") return "the monitor is copying the data from the other monitors";

@@ -63,8 +63,7 @@ export function toQueryOf(
   const mayHang = failed.code === "timedOut" || /deadline|timed out|learner/i.test(failed.err);
   return leaderless === "no" && !mayHang
     ? advise({
-      correct: "the credentials in options.tls and options.ctlEnv",
-      soThat: "`etcdctl endpoint status` works on the host",
+      findOut: "why `etcdctl endpoint status` fails on the host with options.tls and options.ctlEnv",
     })
     : undefined;
 }

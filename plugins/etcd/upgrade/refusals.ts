@@ -84,7 +84,7 @@ export const downgradeUnfinished = (
 export const versionUnknown = (member: Member): Refusal => ({
   rule: "S22",
   evidence: `${memberText(member)} does not report its version of etcd`,
-  unblock: advise({ repair: "this member first" }, ":", { note: "`quorate status` shows what is wrong" }),
+  unblock: advise({ findCause: member.node ?? "NODE" }),
   reason: { kind: "unsupported", what: "versionUnknown", node: member.node },
   preconditions: [{ kind: "serviceWorks", node: member.node, member: member.id }],
 });

@@ -49,7 +49,7 @@ export function coldStartNotices(
 }
 
 function noticeOf({ evidence, unblock, isActive }: ColdStartProblem): Notice {
-  const common = { certainty: "probable", effect: { does: "restarts" } } as const;
+  const common = { certainty: isActive ? "proven" : "probable", effect: { does: "restarts" } } as const;
   if (isActive) {
     return {
       code: "unit",
@@ -104,18 +104,11 @@ function authorizerProblems(
   }
   const isActive = answersIn(asks.quorum).own?.error === ERRORS.UNKNOWN_SERVER_ERROR;
   const principal = principalOf(asks, protocolIn(settings, options));
-  // If the principal is unknown, only a refused request shows the problem.
-  if (principal === undefined && !isActive) return [];
-  if (isAmong(users, principal)) return [];
+  if (principal === undefined || isAmong(users, principal)) return [];
 
   const list = users === "" ? "super.users" : `super.users=${users}`;
-  const finding = principal === undefined
-    ? `the controller refuses its own principal, which may be missing from ${list}`
-    : `the controllers reach each other as ${principal}, which is not in ${list}`;
-  const add = advise({
-    add: [principal ?? "the principals of all controllers", "super.users"],
-    in: `${options.config} (separated by ";")`,
-  });
+  const finding = `the controllers reach each other as ${principal}, which is not in ${list}`;
+  const add = advise({ add: [principal, "super.users"], in: `${options.config} (separated by ";")` });
   return [{
     evidence: `${finding}. Until a quorum exists, the authorizer admits only super users`,
     unblock: principal === ANONYMOUS

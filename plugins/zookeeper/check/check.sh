@@ -501,8 +501,6 @@ zk_look() {
 		fi
 		[ -s srvr.out ] || ! zk_check_elsewhere "$zk_reader" "$2" "$4" "$7" || return 0
 		look_errors
-		ask syncs 0 zk_follows "$4"
-		ask sync-age 0 quorate_age "$pid"
 		ask epoch-age 0 zk_file_age "$dir/version-2/acceptedEpoch"
 	fi
 	ask epochs 0 zk_epochs "$dir"

@@ -75,7 +75,7 @@ function obstacleOf(
   if (follower?.code === FOLLOWERS_SILENT) {
     return {
       trouble: "its followers do not answer this host",
-      toQuery: advise({ open: `port ${clientPort} between the servers` }),
+      toQuery: advise({ findOut: `why the other servers do not answer this one on port ${clientPort}` }),
     };
   }
   if (read === undefined || read.code === 0) return undefined;

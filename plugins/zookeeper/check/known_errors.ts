@@ -30,8 +30,14 @@ const KNOWN_ERRORS: readonly KnownError[] = [
   {
     // `jute.maxbuffer` in the Administrator's Guide.
     error: /^Unreasonable length = \d/,
-    cause: "a record in the data is larger than jute.maxbuffer",
-    cure: () => advise({ start: "Java", with: "-Djute.maxbuffer=BYTES, above the length in that error" }),
+    // A damaged length gives the same error, so only the operator knows whether such a record exists.
+    cause: "the server rejects a record whose stated length exceeds jute.maxbuffer",
+    cure: () =>
+      advise({
+        if: "clients write records of that size",
+        start: "Java",
+        with: "-Djute.maxbuffer=BYTES, above the length in that error",
+      }),
   },
   {
     // ZOOKEEPER-1045.
@@ -62,5 +68,5 @@ const KNOWN_ERRORS: readonly KnownError[] = [
 export function knownErrorNotices(asks: Asks, config: string): readonly Notice[] {
   const line = errorWithoutDamage(asks) ?? "";
   return KNOWN_ERRORS.filter(({ error }) => error.test(line))
-    .map(({ cause, cure }) => ({ code: "unit", certainty: "probable", text: cause, cure: cure(config) }));
+    .map(({ cause, cure }) => ({ code: "unit", certainty: "proven", text: cause, cure: cure(config) }));
 }

@@ -19,7 +19,6 @@ const TIMEOUT_SHARE = 0.8;
 const ELECTION_ALLOWANCE_MS = 60_000;
 
 export function slowSyncNotices(asks: Asks, settings: NodeReading["settings"]): readonly Notice[] {
-  if (asks.syncs === undefined) return [];
   const [, accepted, current] = EPOCHS.exec(outputOf(asks.epochs) ?? "") ?? [];
   const unfinishedEpochs = Number(accepted) - Number(current);
   const ticks = Number(settings?.initLimit);
@@ -31,15 +30,7 @@ export function slowSyncNotices(asks: Asks, settings: NodeReading["settings"]): 
   // Without a new epoch, the leader is gone, and the log is about the past.
   const epochAgeMs = Number(outputOf(asks["epoch-age"])) * 1000;
   const hasRecentLeader = epochAgeMs < 3 * limitMs + ELECTION_ALLOWANCE_MS;
-  if (!hasRecentLeader) return [];
-
-  const processAgeMs = Number(outputOf(asks["sync-age"])) * 1000;
-  const isConnected = asks.syncs.out !== "";
-  // An epoch that is older than the process says nothing about the process's attempts to synchronize. Such an
-  // epoch may be the reason why the server rejects the leader.
-  const hasAcceptedEpoch = epochAgeMs < processAgeMs;
-  const keepsRetrying = isConnected && hasAcceptedEpoch && unfinishedEpochs > 1 && processAgeMs > 2 * limitMs;
-  return keepsRetrying || logShowsTimeout(asks, limitMs) ? [slowSyncNotice(ticks, limitMs)] : [];
+  return hasRecentLeader && logShowsTimeout(asks, limitMs) ? [slowSyncNotice(ticks, limitMs)] : [];
 }
 
 function logShowsTimeout(asks: Asks, limitMs: number): boolean {
@@ -53,7 +44,7 @@ function slowSyncNotice(ticks: number, limitMs: number): Notice {
   const advisedTicks = ticks * 10;
   return {
     code: "unit",
-    certainty: "probable",
+    certainty: "proven",
     text:
       `a leader is elected, but this server does not finish synchronizing with it within initLimit (${ticks} ticks, ${seconds} s), and then starts over`,
     cure: advise(

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { causesIn } from "../../model/problems/causes.ts";
+import { causesIn, isCause } from "../../model/problems/causes.ts";
 import { commandText } from "../../model/advice/command_line.ts";
 import { findCause } from "../../model/problems/diagnosis.ts";
 import type { Observation } from "../../model/facts/observation.ts";
@@ -20,7 +20,7 @@ import { fitted } from "./host_state.ts";
 export function stepsWithCures(seen: Observation, obstacles: readonly Obstacle[]): readonly string[] {
   const hasCure = ({ kind, node }: Obstacle): boolean =>
     (kind === "failed" || kind === "wrongData") &&
-    seen.nodes[node]?.notices.some(({ cure }) => cure !== undefined) === true;
+    seen.nodes[node]?.notices.some(isCause) === true;
   const steps = obstacleSteps(seen, obstacles.filter((obstacle) => !hasCure(obstacle)));
   const cure = causesIn(seen)?.cure;
   return cure === undefined ? steps : [cure, ...steps];

@@ -4,7 +4,6 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import { withoutGuesses } from "../../model/problems/causes.ts";
 import { oneAtATime } from "../../model/advice/manual_work.ts";
 import { reportsDamage, reportsLeader } from "../../model/facts/member_process.ts";
 import { type FailedTest, isSplit, nodesOf, type Problem } from "../../model/problems/problem.ts";
@@ -24,7 +23,7 @@ export function testedCauses(
   if (problem === undefined || isSplit(problem)) return [];
   const explainsProblem = (cause: Problem): boolean =>
     input.seen.state !== "held" || nodesOf(problem).some((node) => nodesOf(cause).includes(node));
-  return withoutGuesses(unmet.filter(explainsProblem)).map((cause) => withCaution(input, cause));
+  return unmet.filter(explainsProblem).map((cause) => withCaution(input, cause));
 }
 
 /** Puts the cures of the failed tests ahead of the options, or into the first one. */

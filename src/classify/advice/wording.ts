@@ -5,7 +5,7 @@
  * @module
  */
 import { type AdviceText, asAdvice } from "../../model/advice/advice_text.ts";
-import { causesIn } from "../../model/problems/causes.ts";
+import { causesIn, isCause } from "../../model/problems/causes.ts";
 import { type Change, changeTitle, namedChange, stoppedIn } from "../../model/runs/change.ts";
 import { commandText } from "../../model/advice/command_line.ts";
 import { findCause } from "../../model/problems/diagnosis.ts";
@@ -277,7 +277,7 @@ function effectOf(change: Change, { desired }: Input["target"]): string {
  * already shows it.
  */
 function errorWords({ nodes }: Observation, failed: readonly string[]): Words {
-  const uncured = failed.filter((node) => !nodes[node]?.notices.some(({ cure }) => cure !== undefined));
+  const uncured = failed.filter((node) => !nodes[node]?.notices.some(isCause));
   const [first = ""] = [...uncured, ...failed];
   // Prefer the plugin's fix, because an error can mislead: Ceph reports an intact store as corrupt if it opens the
   // store with the wrong backend.
@@ -285,7 +285,7 @@ function errorWords({ nodes }: Observation, failed: readonly string[]): Words {
     nodes: Object.fromEntries(Object.entries(nodes).filter(([node]) => failed.includes(node))),
   })?.cure;
   const error = `${first} has failed with "${ownErrorOf(nodes[first])}"`;
-  if (uncured.length === 0) return { instruction: cure, text: `${error}. Probable fix ${cure}` };
+  if (uncured.length === 0) return { instruction: cure, text: `${error}. Fix ${cure}` };
   const search = hasExitedSilently(nodes[first])
     ? findCause(first)
     : `read the rest of the log with \`quorate explain ${first}\``;

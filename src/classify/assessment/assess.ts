@@ -7,14 +7,8 @@
 import type { Assessment, Availability, Warning } from "../../model/problems/assessment.ts";
 import { causesIn } from "../../model/problems/causes.ts";
 import type { Change, Verdict } from "../../model/runs/change.ts";
-import {
-  hasFailed,
-  loggedDamageText,
-  logsDamage,
-  mayRunElsewhere,
-} from "../../model/facts/member_process.ts";
-import { memberOn, neverStarted, type Observation } from "../../model/facts/observation.ts";
-import { nodesOf, type Problem } from "../../model/problems/problem.ts";
+import { hasFailed, mayRunElsewhere } from "../../model/facts/member_process.ts";
+import { type Cause, nodesOf, type Problem } from "../../model/problems/problem.ts";
 import {
   distinct,
   isRefusal,
@@ -110,18 +104,16 @@ export function assessVerdict(input: Input, checked: Verdict, background: Examin
   ];
   const { causes: known = [] } = knownCauses(input, problems);
   const tested = testedCauses(input, ranked[0], background.unmet ?? []);
-  // Prefer the causes that the plugin knows, because they are more specific. For example, a loopback address in a Ceph
+  // Prefer the cures that the plugin knows, because they are more specific. For example, a loopback address in a Ceph
   // monitor's map also shows up as a closed port.
-  const hasKnownCure = known.some(({ unblock }) => unblock !== undefined);
-  // Without a cure, the plugin's finding is only a guess.
-  const causes = hasKnownCure || tested.length === 0 ? [...known, ...tested] : tested;
+  const causes = [...known, ...tested];
   const assessment = {
     availability: availabilityOf(input),
     verdict: checked.kind === "steady" ? checked : verdict,
     problems: ranked,
     ...causes.length > 0 && { causes },
     warnings: warnings.map((warning) => judgeAdvice(input, warning)),
-    ways: waysOf({ ...decisive, problems, failedTests: hasKnownCure ? [] : tested, background }),
+    ways: waysOf({ ...decisive, problems, failedTests: known.length > 0 ? [] : tested, background }),
     outage: outageOf(seen, checked),
     standing: [...decisions, ...standingProblems(input), ...obstacles],
     lastFailure: remembered ?? failure,
@@ -147,13 +139,14 @@ function withObstacles(verdict: Verdict, obstacles: readonly Refusal[]): Verdict
   return obstacles.length === 0 || isOperatorNeeded ? verdict : refusedBy(obstacles, verdict);
 }
 
+/** The advice of the last run is left out, because it was judged on the facts of that time. */
 const lastRunWarnings = ({ lastRefusals = [] }: Examined, problems: readonly Problem[]): readonly Warning[] =>
   lastRefusals.filter(({ refusal }) => !problems.some((problem) => isSameRefusal(problem, refusal)))
-    .map(({ refusal: { evidence, unblock }, ageMs }) => ({
+    .map(({ refusal: { evidence }, ageMs }) => ({
       code: "tool",
       nodes: [],
       evidence: `the last run, ${spanText(ageMs)} ago, was blocked: ${evidence}`,
-      unblock,
+      unblock: "`quorate journal` shows that run",
     }));
 
 /** Whether the cluster has existed, and now gives no reliable service. */
@@ -174,27 +167,19 @@ export function dependsOnDisks(input: Input, verdict: Verdict): boolean {
 }
 
 /** The causes that the plugin knows for the members with the most urgent problem. */
-export function knownCauses({ seen }: Input, [problem]: readonly Problem[]): Pick<Assessment, "causes"> {
+export function knownCauses(
+  { seen }: Input,
+  [problem]: readonly Problem[],
+): { readonly causes?: readonly Cause[] } {
   if (problem === undefined) return {};
   const concerned = Object.entries(seen.nodes).filter(([node]) =>
     seen.state !== "held" || nodesOf(problem).includes(node)
   );
-  const nodes = Object.fromEntries(concerned);
-  const known = causesIn({ nodes });
-  // A fault of the host can make a start fail with the same error as damage. The comparison with a healthy peer finds that fault.
-  const suspects = Object.values(nodes).filter((facts) => seen.state !== "held" || logsDamage(facts));
-  const evidence = known?.evidence ?? failedJoinText(seen, problem) ?? loggedDamageText(suspects);
-  if (evidence === undefined) return {};
-  return { causes: [{ evidence, certainty: "probable", ...known && { unblock: known.cure } }] };
-}
-
-/** Explains the foreign data on a node whose member is registered, but has never joined. */
-function failedJoinText(seen: Observation, { reason }: Problem): string | undefined {
-  if (reason?.kind !== "foreignData" || seen.nodes[reason.node]?.latch !== "none") return undefined;
-  const member = memberOn(seen, reason.node);
-  if (member === undefined || !neverStarted(member)) return undefined;
-  return `${reason.node} was added to this cluster, but has never joined it. ` +
-    "It was started with the settings for a new cluster, or with earlier data";
+  const known = causesIn({ nodes: Object.fromEntries(concerned) });
+  if (known === undefined) return {};
+  return {
+    causes: [{ nodes: known.nodes, certainty: "proven", evidence: known.evidence, unblock: known.cure }],
+  };
 }
 
 /** The problems that exist whatever the verdict is. A run reports them after each check, for the alerts. */

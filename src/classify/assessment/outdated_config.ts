@@ -55,8 +55,7 @@ export function outdatedConfig(input: Input): Outdated | undefined {
     nodes: replacement.removed,
     members: replacement.present.map(({ id }) => id),
     certainty: "probable",
-    evidence:
-      `the config is probably outdated: ${removed} has left the cluster, and the healthy voter ${present} ` +
+    evidence: `the config lists ${removed}, which has left the cluster, and the healthy voter ${present} ` +
       "was in no config that this management node has applied",
     unblock: configUpdateText(replacement),
     preconditions: [{ kind: "configured", key: "members" }],

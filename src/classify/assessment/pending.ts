@@ -4,7 +4,7 @@
  * @module
  */
 import { type Change, type Changes, stoppedIn } from "../../model/runs/change.ts";
-import { conditionOf, isDown } from "../../model/facts/member_process.ts";
+import { conditionOf, isDown, loggedDamageText } from "../../model/facts/member_process.ts";
 import { memberText } from "../../model/facts/observation.ts";
 import { originalOf } from "../../rules/data/s15_clone.ts";
 import type { Problem } from "../../model/problems/problem.ts";
@@ -79,7 +79,7 @@ function evidenceFor(input: Input, change: Change): string {
     case "rebuild":
       if (change.why !== undefined) return `${node} is down: ${change.why}`;
       if (change.requested) return `a rebuild of ${node} was requested`;
-      return `${node} is down: its data is probably damaged`;
+      return `${node} is down, with signs of damaged data`;
     case "repairConfig":
       if (change.latchOnly) return `the identity of ${node} is not recorded yet`;
       if (change.why !== undefined) return `${node} needs another setting: ${change.why}`;
@@ -111,6 +111,7 @@ function stoppedMembers({ seen, target }: Input, restart: Changes["restart"]): s
   const others = target.desired.filter(({ name }) => !started.includes(name));
   return [
     ...[...Map.groupBy(started, stateOf)].map(([state, nodes]) => `${state} on ${nodes.join(", ")}`),
+    ...[loggedDamageText(started.flatMap((node) => seen.nodes[node] ?? [])) ?? []].flat(),
     ...Object.values(seen.nodes).filter(isFrozen).map(({ node }) => `the process on ${node} is frozen`),
     ...others.flatMap((node) => cannotRun(seen, node) ?? []),
   ].join("; ");

@@ -4,6 +4,7 @@
  * @module
  */
 import type { Warning } from "../../model/problems/assessment.ts";
+import { isCause } from "../../model/problems/causes.ts";
 import { findCause } from "../../model/problems/diagnosis.ts";
 import { duration } from "../../model/text/duration.ts";
 import { isExitBySignal } from "../../model/facts/member_process.ts";
@@ -86,11 +87,11 @@ function isSourceOf(notice: Notice, node: string, { reason }: Problem): boolean 
     case "refusesWrites":
       return notice.alarm?.name === reason.alarm;
     case "quorumUnknown":
-      return notice.cure !== undefined;
+      return isCause(notice);
     case "quorumLost":
-      return notice.cure !== undefined && reason.voters - reason.missing.length >= reason.needed;
+      return isCause(notice) && reason.voters - reason.missing.length >= reason.needed;
     case "unreadable":
-      return notice.cure !== undefined && notice.code === "identity" && reason.node === node;
+      return isCause(notice) && notice.code === "identity" && reason.node === node;
     default:
       return false;
   }

@@ -23,7 +23,7 @@ import { hasLostAddress } from "./lost_address.ts";
 import { withNamedFiles } from "./named_files.ts";
 import { errorsIn, expiredLead, inOrder, leadOf, type Ranked } from "./ranking.ts";
 import { healthyRecord, type HealthyState, storedFact } from "./record.ts";
-import { startObstacleOf } from "./requirements/start.ts";
+import { startObstacleOf, startSuspectOf } from "./requirements/start.ts";
 import { Secrets } from "./secrets.ts";
 import { inTime } from "./time_limit.ts";
 import { withVersions } from "./versions.ts";
@@ -162,15 +162,19 @@ function diagnosisOf(
   // The assessment has its own advice for damaged data, and for a host that has lost its address.
   const isExplained = says.some(({ showsDamage }) => showsDamage) || hasLostAddress(seen, node);
   const fatal = logged.find(({ kind }) => kind === "fatal")?.text;
-  const startObstacle = seen.state === "held" || isExplained
-    ? undefined
-    : startObstacleOf({ host, facts: own.facts, errors, fatal });
-  const obstacle = changedSinceExit === undefined ? reachedLimit(shown) ?? startObstacle : undefined;
+  // Beside a quorum, Quorate gives a member without data all its files.
+  const isTested = !isExplained && (seen.state !== "held" || host.facts.data.state === "present");
+  const failure = isTested && changedSinceExit === undefined
+    ? { host, facts: own.facts, errors, fatal }
+    : undefined;
+  const limit = changedSinceExit === undefined ? reachedLimit(shown) : undefined;
+  const obstacle = limit ?? (failure && startObstacleOf(failure));
+  const suspect = lead?.suspect ?? (failure && startSuspectOf(failure));
   return {
     node,
     findings: inOrder(differs, says),
     ...shown.length > 0 && { errors: shown },
-    ...lead && { lead },
+    ...(lead || suspect) && { lead: { ...lead, ...suspect && { suspect } } },
     ...obstacle && { obstacle },
     peers: peers.map((peer) => peer.node.name),
     ...healthy && { healthyAt: isoTime(healthy.atMs) },

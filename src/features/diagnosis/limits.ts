@@ -24,7 +24,6 @@ export function reachedLimit(errors: readonly LoggedError[]): StartObstacle | un
     errors.filter(({ kind }) => kind === "fatal").map(({ text }) => text).join("\n"),
   );
   return limit === undefined ? undefined : {
-    certainty: "proven",
     evidence: `the service has reached its limit of ${limit}`,
     fix: advise({ raise: `the limit of ${limit}` }, ":", { manual: ["on-call.md", "Raise a limit"] }),
   };

@@ -17,7 +17,8 @@ interface Account {
 const READ = 4;
 const WRITE = 2;
 const SEARCH = 1;
-const DENIED = /permission denied|AccessDenied|not (writable|readable)/i;
+/** An error with which a service reports that it has no access to a file. */
+export const DENIED = /permission denied|AccessDenied|not (writable|readable)|cannot write to/i;
 const SCORES = { barred: 100, accessible: 15 } as const;
 const MOST_FILES = 3;
 

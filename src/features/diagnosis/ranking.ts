@@ -1,5 +1,5 @@
 /**
- * Orders the findings about a member, and chooses the strongest evidence (the lead) for the first screen of a report.
+ * Orders the findings about a member, and chooses the strongest evidence (the lead).
  *
  * @module
  */

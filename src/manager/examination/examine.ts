@@ -16,7 +16,7 @@ import { withRates, withSlowMembers } from "../../features/diagnosis/slow.ts";
 import { localMachine } from "../../features/schedule/protection.ts";
 import type { Assessment } from "../../model/problems/assessment.ts";
 import type { DataCopy } from "../../model/problems/audit.ts";
-import type { Diagnosis } from "../../model/problems/diagnosis.ts";
+import { type Diagnosis, withoutSuspect } from "../../model/problems/diagnosis.ts";
 import type { Observation } from "../../model/facts/observation.ts";
 import type { FailedTest } from "../../model/problems/problem.ts";
 import { dataDecisionsIn } from "../../model/problems/protection.ts";
@@ -66,7 +66,11 @@ function withoutDueBackup({ request, target }: ServiceRun, checked: Checked): Ch
     verdict.change.task === BACKUP;
   if (!isBackup || request !== undefined) return checked;
   const tasks = checked.input.tasks?.filter(({ name }) => name !== BACKUP);
-  const { input, verdict: hidden } = decide({ ...checked.input, target: { ...target, policy: checked.input.target.policy }, tasks });
+  const { input, verdict: hidden } = decide({
+    ...checked.input,
+    target: { ...target, policy: checked.input.target.policy },
+    tasks,
+  });
   return { ...checked, input, verdict: hidden };
 }
 
@@ -132,7 +136,8 @@ function conclude(run: Composition, scope: Scope, checked: Checked, evidence: Ev
     evidence,
     unmet,
     hasNews: unmet.length + known.decisions.length > 0 || disks !== undefined,
-    diagnoses: withRates(withRequirements(diagnoses, requirements, seen), rates, seen),
+    diagnoses: withRates(withRequirements(diagnoses, requirements, seen), rates, seen)
+      .map((diagnosis) => scope.isThorough ? diagnosis : withoutSuspect(diagnosis)),
     ...disks && { copies: copiesOf({ ...run, memory: checked.memory }, seen, disks) },
   };
 }

@@ -55,6 +55,8 @@ export function toRenew(
 
   const paths = sortedSet(expired.map(({ path }) => path));
   return {
+    nodes,
+    certainty: "proven",
     evidence: `certificates have expired on ${nodes.join(", ")}`,
     unblock: advise(
       "first",

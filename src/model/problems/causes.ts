@@ -7,28 +7,32 @@ import type { AdviceText } from "../advice/advice_text.ts";
 import { adviseAll, adviseOn } from "../advice/advise.ts";
 import type { Observation } from "../facts/observation.ts";
 import type { Precondition } from "../advice/precondition.ts";
-import { nodesOf, type Problem } from "./problem.ts";
+import type { Notice } from "./notice.ts";
+import type { Problem } from "./problem.ts";
 import { isRefusal, preconditionsOf } from "./refusal.ts";
 
 interface Causes {
+  readonly nodes: readonly string[];
   readonly evidence: string;
   readonly cure: AdviceText;
   /** The acknowledged writes that the fixes in `cure` are known to discard. */
   readonly loses?: string;
 }
 
-/**
- * Summarizes the node notices that explain a missing quorum, which are those with a fix in `cure`. Undefined if there
- * are none.
- */
+/** Whether the notice is a failed test with its cure. A guess stays a warning, even if it has a cure. */
+export const isCause = (notice: Notice): notice is Notice & { readonly cure: AdviceText } =>
+  notice.cure !== undefined && notice.certainty !== "probable";
+
+/** Summarizes the node notices that explain a missing quorum. Undefined if there are none. */
 export function causesIn({ nodes }: Pick<Observation, "nodes">): Causes | undefined {
   const found = Object.values(nodes).flatMap(({ node, notices }) =>
-    notices.flatMap(({ text, cure, loses }) => cure === undefined ? [] : [{ node, text, cure, loses }])
+    notices.filter(isCause).map(({ text, cure, loses }) => ({ node, text, cure, loses }))
   );
   if (found.length === 0) return undefined;
   const namesOf = (causes: typeof found): string => [...new Set(causes.map(({ node }) => node))].join(", ");
   const loses = [...new Set(found.flatMap((cause) => cause.loses ?? []))].join(", and ");
   return {
+    nodes: [...new Set(found.map(({ node }) => node))],
     evidence: [...Map.groupBy(found, ({ text }) => text)].map(([text, same]) => `${namesOf(same)}: ${text}`)
       .join("; "),
     cure: adviseAll(
@@ -52,12 +56,4 @@ export function statesCause(problem: Problem): boolean {
   if (!isRefusal(problem)) return false;
   const isFailedTest = problem.rule === "S12" && problem.reason?.kind === "unsupported";
   return isFailedTest || preconditionsOf(problem).some(({ kind }) => SPECIFIC_FIXES.includes(kind));
-}
-
-/** Leaves out the probable causes whose nodes all have a proven one. */
-export function withoutGuesses<Cause extends Problem>(causes: readonly Cause[]): readonly Cause[] {
-  const explained = causes.filter(({ certainty }) => certainty === "proven").flatMap(nodesOf);
-  const isExplained = (nodes: readonly string[]): boolean =>
-    nodes.length > 0 && nodes.every((node) => explained.includes(node));
-  return causes.filter((cause) => cause.certainty !== "probable" || !isExplained(nodesOf(cause)));
 }

@@ -40,10 +40,8 @@ export interface LoggedError {
 
 /** The strongest evidence about a member, in short phrases. */
 export interface Lead {
-  /** The probable cause. */
+  /** The probable cause. It is a guess, so only `quorate explain NODE` has it. */
   readonly suspect?: string;
-  /** `suspect` is about several nodes, and names them. */
-  readonly namesNodes?: true;
   /** The state that the supervisor reports. Only set if it is more informative than the logs. */
   readonly state?: string;
   /** The most informative line of the logs. */
@@ -54,9 +52,8 @@ export interface Lead {
   readonly changedSinceExit?: string;
 }
 
-/** What keeps a failed member from starting. Neither text names the node. */
+/** A failed test of what a member needs in order to start. Neither text names the node. */
 export interface StartObstacle {
-  readonly certainty: "proven" | "probable";
   readonly evidence: string;
   readonly fix: AdviceText;
 }
@@ -106,7 +103,6 @@ export interface Diagnosis {
   readonly errors?: readonly LoggedError[];
   /** The strongest evidence. Omitted if no finding points to a cause. */
   readonly lead?: Lead;
-  /** While the quorum is held, only a limit that the member has reached. */
   readonly obstacle?: StartObstacle;
   /** Omitted if the member showed no symptom of slowness, or does not run. */
   readonly rates?: Rates;
@@ -116,6 +112,17 @@ export interface Diagnosis {
   readonly healthyAt?: string;
   /** What could not be read, and why. */
   readonly gaps: readonly string[];
+}
+
+/** The measurement in which the member is clearly slow. Beside a fatal error, it would often be only the effect. */
+export function bottleneckOf({ rates, errors }: Diagnosis): Bottleneck | undefined {
+  const first = rates?.bottlenecks[0];
+  return first?.isIndirect || errors?.[0]?.kind === "fatal" ? undefined : first;
+}
+
+export function withoutSuspect({ lead, ...diagnosis }: Diagnosis): Diagnosis {
+  const { suspect: _suspect, ...facts } = lead ?? {};
+  return Object.keys(facts).length === 0 ? diagnosis : { ...diagnosis, lead: facts };
 }
 
 export const SUMMARY_LINES = 3;

@@ -45,7 +45,10 @@ export interface Notice extends Pick<Problem, "effect">, StatedCertainty {
   readonly alarm?: Alarm;
   /** Set if the condition needs an operator until the config states this key. */
   readonly undecided?: { readonly key: string; readonly unblock: AdviceText };
-  /** Set if the problem can keep the cluster from forming a quorum: what an operator has to do. */
+  /**
+   * Set if the problem can keep the cluster from forming a quorum: what an operator has to do. The first screen shows
+   * it as the cause and the next action, unless the notice is only `probable`.
+   */
   readonly cure?: AdviceText;
   /** The acknowledged writes that `cure` may discard, as a noun phrase. Omitted if that is unknown. */
   readonly loses?: string;

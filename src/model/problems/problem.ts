@@ -52,10 +52,18 @@ export const withUnblock = <Advised extends Problem>(
   firstStep = problem.firstStep,
 ): Advised => ({ ...problem, unblock, ...firstStep && { firstStep } });
 
-/** A test that has failed, with its cure. One finding has both, so the cause and the advice cannot disagree. */
-export type FailedTest = Problem & Required<Pick<Problem, "preconditions">> & {
+/**
+ * A test that has failed, with its cure. One finding has both, so the cause and the advice cannot disagree. `nodes` has
+ * only the nodes on which the test has failed.
+ */
+export type Cause = Problem & {
+  readonly certainty: "proven";
+  readonly nodes: readonly string[];
   readonly unblock: AdviceText;
 };
+
+/** A cause whose cure is also given as data. */
+export type FailedTest = Cause & Required<Pick<Problem, "preconditions">>;
 
 const URGENT: readonly (ReasonKind | undefined)[] = ["refusesWrites", "diverged", "rolledBack", "unstable"];
 

@@ -92,26 +92,20 @@ Deno.test("a list that differs from the latch and myid is to be changed back", (
 });
 
 // https://servicesunavailable.wordpress.com/2014/11/ and http://efod.se/zookeeper-initlimit/
-Deno.test("a synchronization that outlasts initLimit is named, and one that fails early or has just begun is not", () => {
+Deno.test("a synchronization that outlasts initLimit is named only if the log shows that", () => {
   const syncing = {
     ...electing,
     epochs: answered("4 1\n"),
-    syncs: answered("0B845A0A\n"),
-    "sync-age": answered("300\n"),
     "epoch-age": answered("5\n"),
   };
   const between = (ms: number) => ({
     ...syncing,
-    syncs: answered(""),
     "running-log": answered(`Disconnected from leader. Was connected for ${ms}ms. Sync state: false\n`),
   });
   const named = /within initLimit \(10 ticks, 20 s\).* => .* initLimit=100 .* options\.settings/;
-  assert.match(causes(syncing), named);
+  assert.equal(causes(syncing), "", "unfinished epochs do not show which limit was reached");
   assert.match(causes(between(21_198)), named);
   assert.equal(causes(between(300)), "");
   assert.equal(causes({ ...between(21_198), "epoch-age": answered("900\n") }), "", "the leader is gone");
-  assert.equal(causes({ ...syncing, "sync-age": answered("8\n") }), "");
-  const withOlderEpoch = { ...syncing, "sync-age": answered("60\n"), "epoch-age": answered("90\n") };
-  assert.equal(causes(withOlderEpoch), "", "this process has accepted no epoch");
-  assert.equal(causes({ ...syncing, epochs: answered("4 4\n") }), "");
+  assert.equal(causes({ ...between(21_198), epochs: answered("4 4\n") }), "");
 });

@@ -47,7 +47,7 @@ Deno.test("a session of another epoch, or none, proves no leader", () => {
 Deno.test("a server whose followers cannot be queried does not count as leaderless", () => {
   const { view } = read({ ...notServing, follower: answered("", 2) });
   assert.deepEqual([view?.linearizable, view?.local, view?.leaderless], ["unknown", "unknown", "unknown"]);
-  assert.match(`${view?.trouble} ${view?.toQuery}`, /leaderServes=no.*open port 2181/);
+  assert.match(`${view?.trouble} ${view?.toQuery}`, /leaderServes=no.*find out why .* port 2181/);
 });
 
 Deno.test("such a leader is not unhealthy because its follower is full or slow, or rejects the login", () => {

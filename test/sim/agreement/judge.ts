@@ -29,6 +29,7 @@ export const comparisons = ["refusals", "alerts", "plans", "commands", "waits", 
 const TIMER_RUNS = 12;
 const FIRST_ERROR_CODE = 64;
 const MOST_ALERT_WORDS = 60;
+const GUESS = /\b(probabl[ey]|likely|perhaps)\b/i;
 
 /** A latch or a snapshot only prepares a repair. */
 const changesIn = (events: readonly Event[]): readonly string[] =>
@@ -89,6 +90,8 @@ export class Judge {
     const screen = screenOf(text);
     const isComplete = screen.problems.length > 0 && actionOf(screen) !== "";
     this.#expect(isComplete || !site.hasStoppedMember, invariants.shown, `${line}: ${text}`);
+    const guess = screen.lines.find((line) => GUESS.test(line));
+    this.#expect(guess === undefined, invariants.guess, `${line}: ${guess}`);
     this.screens.push(screen);
     return screen;
   }

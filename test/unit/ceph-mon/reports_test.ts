@@ -106,24 +106,6 @@ Deno.test("a join that an operator began gets evidence, and is reported as stuck
   assert.deepEqual(diagnosed(cluster(t, "n1 n2 n3")), []);
 });
 
-// https://github.com/ceph/ceph-cookbook/issues/202
-Deno.test("a monitor whose login the others reject names its key", () => {
-  const monmap = { fsid: "9b346361-520e-44df-a74a-b98a27d6d72e", created: "2026-12-23T16:11:10Z", mons: [] };
-  const log =
-    "mon.n3@-1(probing) e0 handle_auth_bad_method hmm, they didn't like 2 result (13) Permission denied";
-  const said = (state: string) => {
-    const status = answered(JSON.stringify([{ name: "n3", state, monmap }]));
-    return readMonitor({ status, "running-files": answered(log) }, "n3", "n3").notices.map(({ text }) =>
-      text
-    );
-  };
-  assert.match(
-    said("probing").join(),
-    /mon\. key in \/var\/lib\/ceph\/mon\/ceph-n3\/keyring probably differs/,
-  );
-  assert.deepEqual(said("synchronizing"), []);
-});
-
 Deno.test("a recovery is refused before its first step if a host has no room for its fence", () => {
   const t = target("n1 n2 n3", "n1 n2 n3 n4");
   const refused = (full: string) =>

@@ -6,7 +6,7 @@ import { judgeAdvice } from "../../../src/classify/advice/manual_advice.ts";
 import { assess } from "../../../src/classify/assessment/assess.ts";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Input } from "../../../src/classify/input.ts";
-import { statesCause, withoutGuesses } from "../../../src/model/problems/causes.ts";
+import { statesCause } from "../../../src/model/problems/causes.ts";
 import { caseKey } from "../../../src/model/runs/change_key.ts";
 import type { Trouble } from "../../../src/model/io/fleet.ts";
 import type { NodeFacts, UnitFacts } from "../../../src/model/facts/node.ts";
@@ -149,10 +149,7 @@ Deno.test("a process on the service's port is not to be stopped because the unit
   assert.doesNotMatch(next, /stop/);
 });
 
-Deno.test("no guess stands beside a known cause", () => {
-  const proven = { nodes: ["n1"], certainty: "proven", evidence: "a port is closed" } as const;
-  const guess = (node: string) => ({ nodes: [node], certainty: "probable", evidence: "a mode" } as const);
-  assert.deepEqual(withoutGuesses([proven, guess("n1"), guess("n2")]), [proven, guess("n2")]);
+Deno.test("a problem states its cause only if it has a specific fix", () => {
   assert.equal(statesCause(edit), true);
   assert.equal(
     statesCause({ ...edit, rule: "S5", preconditions: [{ kind: "serviceWorks" }] } as Refusal),
@@ -176,4 +173,16 @@ Deno.test("a member that exits at each start without a log has its data tested, 
     "refused",
   );
   assert.equal(dueAfter(afterStart, { target: target(THREE, THREE, { allow: ["restart"] }) }), "refused");
+});
+
+Deno.test("a healthy cluster gets the evidence of the last run, but not its advice", () => {
+  const refusal: Refusal = {
+    rule: "reach",
+    evidence: "no host answers",
+    unblock: "run `quorate restore kv`",
+  };
+  const lastRefusals = [{ refusal, ageMs: 60_000 }];
+  const warnings = JSON.stringify(assess(input(three, cluster(three, THREE)), { lastRefusals }).warnings);
+  assert.match(warnings, /the last run, .* was blocked: no host answers/);
+  assert.doesNotMatch(warnings, /restore/);
 });

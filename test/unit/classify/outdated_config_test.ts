@@ -47,8 +47,7 @@ function assessed(situation: Situation): Assessment {
   return assess({ ...base, judge: { ...base.judge, claims } });
 }
 
-const OUTDATED =
-  /^the config is probably outdated: n3 has left the cluster, and the healthy voter n4 \(10\.0\.0\.4\)/;
+const OUTDATED = /^the config lists n3, which has left the cluster, and the healthy voter n4 \(10\.0\.0\.4\)/;
 const ADVICE = /add n4 \(10\.0\.0\.4\) under `nodes:`, and put it in the place of n3/;
 
 for (const [title, n3] of Object.entries({ "is off": unreachable, "is empty": {} })) {

@@ -1,6 +1,6 @@
 /** Tests the first screen of `status` for members that have their data but do not form a cluster. */
 import assert from "node:assert/strict";
-import { assess, knownCauses } from "../../../src/classify/assessment/assess.ts";
+import { assess } from "../../../src/classify/assessment/assess.ts";
 import type { NodeFacts, RecordedMember } from "../../../src/model/facts/node.ts";
 import type { FailedTest } from "../../../src/model/problems/problem.ts";
 import { firstScreen } from "../../../src/report/first_screen.ts";
@@ -83,7 +83,7 @@ Deno.test("if a majority logs damage, the advice names the intact disk", () => {
     ...damaged.includes(node) && { notices },
   });
   const screen = screenOf(damagedOn("n1", "n2"));
-  assert.match(screen, /^Cause +The log on n1, n2 reports damaged data\.$/m);
+  assert.match(screen, /^Problem .*the log on n1, n2 reports damaged data/m);
   assert.match(screen, /quorate recover kv --from n3/);
   assert.doesNotMatch(screen, /3 of 3 members can run/);
   assert.doesNotMatch(screenOf(damagedOn("n1")), /recover|rebuild/);
@@ -121,7 +121,7 @@ Deno.test("if all members log damage, the screen does not promise that nothing i
   assert.doesNotMatch(screenOf((node) => ({ ...leaderless(node), activity })), /^Loses +No acknowledged/m);
 });
 
-Deno.test("damage is the cause of a crash loop, whether or not the check finds a process", () => {
+Deno.test("logged damage is no failed test, whether or not the check finds a process", () => {
   const line = "a bad checksum";
   const withProcess = (node: string): Facts => ({
     ...leaderless(node),
@@ -136,7 +136,8 @@ Deno.test("damage is the cause of a crash loop, whether or not the check finds a
     data: { state: "damaged", identity: idOf(node), place, why: line, suspected: true },
   });
   for (const factsOf of [withProcess, withoutProcess]) {
-    assert.match(screenOf(factsOf), /^Cause +The log on n1, n2, n3 reports damaged data\.$/m);
+    assert.match(screenOf(factsOf), /^Problem .*the log on n1, n2, n3 reports damaged data/m);
+    assert.doesNotMatch(screenOf(factsOf), /^Cause/m);
   }
 });
 
@@ -159,6 +160,7 @@ Deno.test("a tested fault of a majority hides `recover`, also if no list of memb
   const unlisted = (node: string): Facts => ({ ...leaderless(node), latch: "none" });
   const blocked = {
     nodes: ["n1", "n2", "n3"],
+    certainty: "proven" as const,
     evidence: "the port is blocked",
     unblock: "open it",
     preconditions: [],
@@ -173,19 +175,6 @@ Deno.test("a tested fault of a majority hides `recover`, also if no list of memb
   }
 });
 
-Deno.test("a failed join is the cause of foreign data only if the member has never started", () => {
-  const reason = { kind: "foreignData", node: "n3", cluster: "other", own: clusterId } as const;
-  const causeWith = (name: string): string | undefined => {
-    const seen = cluster(target(THREE), THREE, {
-      members: { n3: { name } },
-      nodes: { n3: { latch: "none" } },
-    });
-    return knownCauses(input(target(THREE), seen), [{ evidence: "", reason }]).causes?.[0]?.evidence;
-  };
-  assert.match(causeWith("") ?? "", /never joined it.*settings for a new cluster/);
-  assert.equal(causeWith("n3"), undefined);
-});
-
 Deno.test("before adoption, a majority of the config's members with data is offered no new cluster", () => {
   const unadopted = (node: string): Facts => ({ ...leaderless(node, { members: undefined }), latch: "none" });
   assert.doesNotMatch(screenOf(unadopted), /recover|restore/);
@@ -194,10 +183,20 @@ Deno.test("before adoption, a majority of the config's members with data is offe
 
 const curable = [{
   code: "unit",
-  certainty: "probable",
+  certainty: "proven",
   text: "a wrong id",
   cure: "correct the id",
 }] as const;
+
+Deno.test("a plugin's cause names the nodes that have it, and its guess is neither a cause nor advice", () => {
+  const screenWith = (certainty: "proven" | "probable") =>
+    screenOf((node) => ({
+      ...leaderless(node),
+      notices: node === "n2" ? [{ ...curable[0], certainty }] : [],
+    }));
+  assert.match(screenWith("proven"), /^Cause +n2: a wrong id\.\nNext +On n2: correct the id/m);
+  assert.doesNotMatch(screenWith("probable"), /^Cause|correct the id/m);
+});
 
 Deno.test("the verbose screen offers a new cluster also if the plugin knows the cause", () => {
   const explained = (node: string): Facts => ({ ...leaderless(node), notices: curable });

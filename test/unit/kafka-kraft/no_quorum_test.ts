@@ -81,11 +81,11 @@ Deno.test("an authorizer that refuses the controllers' SASL user names that user
   assert.equal(causes(read(captured.lost, sasl("PLAIN"), { ...asks, ...allowed })), "");
 });
 
-Deno.test("the principal of a certificate is suspected only while the controller refuses it", () => {
+Deno.test("an unknown principal is no cause, even while the controller refuses it", () => {
   const tls = ["listener.security.protocol.map=CONTROLLER:SSL"];
   const asks = { ...authorizer("User:a"), user: ok() };
   assert.equal(warnings(read(captured.follower, tls, asks)), "");
-  assert.match(causes(read(captured.lost, tls, { ...asks, ...notReady })), /may be missing from super.users/);
+  assert.equal(causes(read(captured.lost, tls, { ...asks, ...notReady })), "");
 });
 
 // https://github.com/bitnami/charts/issues/32637

@@ -147,7 +147,7 @@ Deno.test("the known fix for a member that has failed stands beside its error", 
   });
   assert.match(
     way?.text ?? "",
-    /"corruption .* fix on n3: correct the backend\. Then run `quorate apply kv`/,
+    /"corruption .* Fix on n3: correct the backend\. Then run `quorate apply kv`/,
   );
 });
 

@@ -51,12 +51,14 @@ export async function testRequirements(
 
   const [paths, handshakes] = await Promise.all([
     measurePaths(run, seen, known),
-    testHandshakes(run, seen, mayBeCause),
+    // The handshakes between healthy members show which end of a failed one has the fault.
+    testHandshakes(run, seen, ({ from, to }) => runs(from) && runs(to)),
   ]);
   const ofPaths = paths === undefined
     ? []
     : pathProblems({ ...paths, cells: paths.cells.filter(mayBeCause) }, seen);
-  return { paths, unmet: [...ofPaths, ...handshakeProblems(handshakes)] };
+  const isRejected = handshakes.some((one) => one.why !== undefined && mayBeCause(one));
+  return { paths, unmet: [...ofPaths, ...isRejected ? handshakeProblems(handshakes) : []] };
 }
 
 /** Adds the test results to the diagnosis of each node. They come first, unless the first finding may name their cause. */
@@ -78,12 +80,9 @@ export const withRequirements = (
         .map(({ evidence }) => findingOf("certificate", evidence)),
     ];
     const moved = hasLostAddress(seen, diagnosis.node) ? [findingOf("path", movedText(facts))] : [];
-    const suspect = moved[0]?.text ?? (isExplained && diagnosis.lead?.suspect ? undefined : own[0]?.evidence);
     return {
       ...diagnosis,
       findings: [...moved, ...diagnosis.findings.toSpliced(isExplained ? 1 : 0, 0, ...measured)],
-      ...suspect !== undefined &&
-        { lead: { ...diagnosis.lead?.isFatal && diagnosis.lead, suspect, namesNodes: true } },
     };
   });
 

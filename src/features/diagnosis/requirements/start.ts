@@ -9,7 +9,7 @@ import { type AdviceStep, advise } from "../../../model/advice/advise.ts";
 import type { StartObstacle } from "../../../model/problems/diagnosis.ts";
 import { type Fact, MISSING } from "../fact.ts";
 import { type Gathered, sectionsOf } from "../gather.ts";
-import { barredFiles, missingFile } from "../named_files.ts";
+import { barredFiles, DENIED, missingFile } from "../named_files.ts";
 import { isNamedByError } from "../relevance.ts";
 
 interface Failure {
@@ -24,7 +24,7 @@ type Test = (failure: Failure) => StartObstacle | undefined;
 
 const MOST_SETTINGS = 2;
 
-const proven = (evidence: string, fix: AdviceText): StartObstacle => ({ certainty: "proven", evidence, fix });
+const proven = (evidence: string, fix: AdviceText): StartObstacle => ({ evidence, fix });
 
 /** What an operator can edit. The files among the data belong to the service. */
 const settingsOf = ({ facts, host }: Failure): readonly Fact[] =>
@@ -82,16 +82,14 @@ const foreignAddress: Test = (failure) => {
 
 const addressesIn = (text: string): readonly string[] => text.match(/\b\d+(\.\d+){3}\b/g) ?? [];
 
+/** A mode does not show an ACL, so the service itself must have been denied the file. */
 const closedFile: Test = ({ host, errors }) => {
-  // To the service, the files in a closed data directory may just seem missing.
-  const files = barredFiles(host, [...errors, host.dataDir, host.logDir ?? ""]);
+  const files = barredFiles(host, errors.filter((error) => DENIED.test(error)));
   if (files.length === 0) return undefined;
-  return {
-    // The mode does not show an ACL.
-    certainty: "probable",
-    evidence: files.map(({ text }) => text).join(", and "),
-    fix: advise({ give: ["the service", `access to ${files.map(({ path }) => path).join(" and ")}`] }),
-  };
+  return proven(
+    files.map(({ text }) => text).join(", and "),
+    advise({ give: ["the service", `access to ${files.map(({ path }) => path).join(" and ")}`] }),
+  );
 };
 
 /** systemd's errors about these directives do not name the path. */
@@ -113,26 +111,28 @@ const absentFile: Test = (failure) => {
   return proven(`${path} does not exist`, advise({ restore: path }, "or", correctionOf(naming)));
 };
 
-const namedSetting: Test = (failure) => {
-  const { fatal = "" } = failure;
-  // Most errors name a path without objecting to it.
-  const named = settingsOf(failure).filter((fact) =>
-    fact.topic === "setting" && !fact.value.startsWith("/") && isNamedByError(keyOf(fact), fact.value, fatal)
-  );
-  if (named.length === 0 || named.length > MOST_SETTINGS) return undefined;
-  return {
-    certainty: "probable",
-    evidence: `the error refers to ${named.map(keyOf).join(" and ")}`,
-    fix: advise({ correct: placesOf(named) }),
-  };
-};
-
 /** A member that cannot listen may keep running, and try again. The journal may lack the error about the user. */
 const ALWAYS: readonly Test[] = [missingUser, takenPort, foreignAddress];
-const AFTER_EXIT: readonly Test[] = [...ALWAYS, closedFile, absentFile, namedSetting];
+const AFTER_EXIT: readonly Test[] = [...ALWAYS, closedFile, absentFile];
 
 /** The first requirement that the host does not meet, if any. */
 export function startObstacleOf(failure: Failure): StartObstacle | undefined {
   const tests = failure.fatal === undefined ? ALWAYS : AFTER_EXIT;
   return tests.values().map((test) => test(failure)).find(Boolean);
+}
+
+/** What may keep a member from starting, although no test has failed. It is a guess, so it has no fix. */
+export function startSuspectOf(failure: Failure): string | undefined {
+  const { host, errors, fatal } = failure;
+  if (fatal === undefined) return undefined;
+  // To the service, the files in a closed data directory may just seem missing.
+  const [barred] = barredFiles(host, [...errors, host.dataDir, host.logDir ?? ""]);
+  if (barred !== undefined) return barred.text;
+  // Most errors name a path without objecting to it.
+  const named = settingsOf(failure).filter((fact) =>
+    fact.topic === "setting" && !fact.value.startsWith("/") && isNamedByError(keyOf(fact), fact.value, fatal)
+  );
+  return named.length === 0 || named.length > MOST_SETTINGS
+    ? undefined
+    : `the error refers to ${placesOf(named)}`;
 }

@@ -22,8 +22,8 @@ export function startProblems(diagnoses: readonly Diagnosis[]): readonly FailedT
       : `on ${first.node}, ${first.evidence}; likewise on ${nodes.slice(1).join(", ")}`;
     return {
       nodes,
-      certainty: first.certainty,
-      evidence: `${first.certainty === "probable" ? "probably: " : ""}${evidence}`,
+      certainty: "proven",
+      evidence,
       unblock: isShared("fix")
         ? adviseOn(nodes.join(", "), first.fix)
         : advise(adviseOn(first.node, first.fix), ";", { likewise: nodes.slice(1).join(", ") }),

@@ -1,8 +1,9 @@
-/** Tests the short cause on the first screen of `status`, which is derived from the answers of hosts. */
+/** Tests the guess of `explain NODE`, and the failed tests of a start. Both are derived from the answers of hosts. */
 import assert from "node:assert/strict";
 import { diagnosesOf } from "../../../../src/features/diagnosis/unhealthy.ts";
 import type { Observation } from "../../../../src/model/facts/observation.ts";
-import { probableCause } from "../../../../src/report/cause.ts";
+import type { Diagnosis } from "../../../../src/model/problems/diagnosis.ts";
+import { guessesOf } from "../../../../src/report/diagnosis_text.ts";
 import { type Answers, documentOf, journal, nodes, runOf, settings } from "./answers.ts";
 
 interface Host {
@@ -34,6 +35,7 @@ function diagnosed(...hosts: readonly Host[]) {
         reached: true,
         unit: lastError ? { active: "failed" } : {},
         lastError,
+        data: { state: "present" },
         installed,
         process: state ? "yes" : "no",
         activity: state && { run: "7@1" },
@@ -52,6 +54,8 @@ function diagnosed(...hosts: readonly Host[]) {
   );
 }
 
+const guessIn = (diagnoses: readonly Diagnosis[]): string | undefined => diagnoses.flatMap(guessesOf)[0];
+
 const logging = (line: string, ...paths: readonly string[]): Answers => ({
   logs: [journal(`kv[7]: ${line}`).logs, "@@ paths", ...paths].join("\n"),
 });
@@ -64,9 +68,9 @@ Deno.test("mixed versions come before a checksum, but a difference is no cause",
   const old = { installed: "3.4.2", answers: { ...binary(1), ...logging("panic: not implemented") } };
   const diagnoses = await diagnosed({ installed: "3.6.1", answers: binary(2) }, old, old);
   assert.deepEqual(diagnoses.map(({ findings }) => findings[0]?.topic), ["version", "version", "version"]);
-  assert.equal(probableCause(diagnoses, ["n2", "n3"]), undefined);
+  assert.equal(guessIn(diagnoses.slice(1)), undefined);
   const healthy: Host = { installed: "3.6.1", state: "healthy" };
-  assert.equal(probableCause(await diagnosed(healthy, healthy, old)), undefined);
+  assert.equal(guessIn(await diagnosed(healthy, healthy, old)), undefined);
 });
 
 Deno.test("the diagnosis does not report a version that a healthy member also runs", async () => {
@@ -100,23 +104,33 @@ Deno.test("the owner and mode of a file in an error are the suspect only if they
   assert.equal(await suspect(denied, "kv:kv|600"), undefined);
 });
 
+Deno.test("beside a quorum, a closed file is a failed test only if the service reports that it was denied", async () => {
+  const peer: Host = { state: "healthy" };
+  const fixAfter = async (error: string) => {
+    const answers = logging(`FATAL ${error}`, "/srv/a|root:root|700|directory|9|1|1");
+    return (await diagnosed(peer, peer, { answers }))[0]?.obstacle?.fix;
+  };
+  assert.equal(await fixAfter("Cannot write to data directory /srv/a"), "give the service access to /srv/a");
+  assert.equal(await fixAfter("nothing found in /srv/a"), undefined);
+});
+
 Deno.test("a difference is the cause only if the member's fatal error points to it", async () => {
   const peer: Host = { state: "healthy", answers: settings("KV_CACHE_SIZE=1000") };
   const cause = async (error: string): Promise<string> => {
     const answers = { ...settings("KV_CACHE_SIZE=2000"), ...logging(error) };
-    return probableCause(await diagnosed(peer, peer, { answers })) ?? "";
+    return guessIn(await diagnosed(peer, peer, { answers })) ?? "";
   };
   const diskFull = "7fdb88244640 -1 error: monitor data filesystem reached concerning levels";
   assert.equal(await cause(diskFull), "");
-  assert.match(await cause("FATAL --cache-size is too large"), /^Probably on n3: .*KV_CACHE_SIZE/);
-  assert.match(await cause("FATAL cannot allocate 2000 pages"), /^Probably on n3: .*KV_CACHE_SIZE/);
+  assert.match(await cause("FATAL --cache-size is too large"), /^Probably: .*KV_CACHE_SIZE/);
+  assert.match(await cause("FATAL cannot allocate 2000 pages"), /^Probably: .*KV_CACHE_SIZE/);
 });
 
 Deno.test("a setting does not explain why a member was stopped", async () => {
   const peer: Host = { state: "healthy", answers: settings("size=1") };
   const answers = { ...settings("size=2"), state: "ActiveState=inactive\nResult=success" };
   assert.equal(
-    probableCause(await diagnosed(peer, peer, { answers })),
+    guessIn(await diagnosed(peer, peer, { answers })),
     undefined,
   );
 });

@@ -4,7 +4,7 @@ import { differencesOf } from "../../../../src/features/diagnosis/differences.ts
 import type { Fact } from "../../../../src/features/diagnosis/fact.ts";
 import { expiredLead, leadOf } from "../../../../src/features/diagnosis/ranking.ts";
 import type { HealthyState } from "../../../../src/features/diagnosis/record.ts";
-import { probableCause } from "../../../../src/report/cause.ts";
+import { memberStates } from "../../../../src/report/member_states.ts";
 
 const state = (fact: Fact, startedMs = 100): HealthyState => ({
   node: "n1",
@@ -64,13 +64,13 @@ Deno.test("a setting that merely differs is no suspect, unless an error points t
   assert.equal(isSuspect(setting("2"), { peers, errors: "the tick is too short" }), true);
 });
 
-Deno.test("probableCause() says that an error has expired", () => {
+Deno.test("memberStates() says that an error has expired", () => {
   const lead = expiredLead(
     [{ kind: "says", topic: "log", text: "", brief: "bad flag", score: 80 }],
     "/etc/kv.conf",
   );
   assert.equal(
-    probableCause([{ node: "n1", findings: [], peers: [], gaps: [], lead }]),
+    memberStates([{ node: "n1", findings: [], peers: [], gaps: [], lead }], []).join(),
     "On n1, /etc/kv.conf has changed since the service failed, so the cause may be gone.",
   );
 });

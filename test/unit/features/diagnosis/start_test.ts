@@ -10,7 +10,7 @@ import { type Answers, documentOf, journal, nodes, runOf, settings } from "./ans
 const THREE = target("n1 n2 n3");
 const UNEXPLAINED = "read the rest of the log with `quorate explain n1`, and fix the error on n1, n2, n3";
 
-/** The instruction before `apply`. */
+/** The instruction before `apply`, followed by the guess that `explain` would add. */
 async function next(
   line: string,
   answers: Answers,
@@ -27,10 +27,12 @@ async function next(
   const stdout = documentOf({ now: "1800000020", state, ...journal(line), ...answers });
   const run = runOf(() => Promise.resolve({ kind: "exited", stdout }));
   const given = input(THREE, seen, { mayWait: false });
-  const unmet = startProblems(await diagnosesOf(run, seen, undefined, nodes));
+  const diagnoses = await diagnosesOf(run, seen, undefined, nodes);
+  const unmet = startProblems(diagnoses);
   const [way] = assess(given, { areMembersGuessed, unmet }).ways;
   assert.equal(way?.command?.[0], "apply");
-  return way?.instruction?.replace("on n1, n2, n3, ", "");
+  const guess = unmet.length === 0 ? diagnoses[0]?.lead?.suspect : undefined;
+  return [way?.instruction?.replace("on n1, n2, n3, ", ""), ...guess ? [guess] : []].join(" | ");
 }
 
 Deno.test("a missing file is named with its setting, also if systemd's error does not name it", async () => {
@@ -60,8 +62,12 @@ Deno.test("a missing user, a taken port and a closed directory each give their o
   );
   const files = "@@ named\n/srv/kv|root:root|700|directory|0|1|1";
   assert.equal(
-    await next("kv[7]: ERROR the id file is missing", { files }),
+    await next("kv[7]: ERROR open /srv/kv/id: permission denied", { files }),
     "give the service access to /srv/kv",
+  );
+  assert.equal(
+    await next("kv[7]: ERROR the id file is missing", { files }),
+    `${UNEXPLAINED} | /srv/kv is owned by root:root, mode 700 (the service runs as kv)`,
   );
 });
 
@@ -74,11 +80,11 @@ Deno.test("three hosts are not told to take the same address", async () => {
   );
 });
 
-Deno.test("a setting is blamed only if the error has its whole name", async () => {
+Deno.test("a setting whose whole name is in the error is a guess, and no edit is advised", async () => {
   const answers = settings("KV_ELECTION_TIMEOUT=200", "KV_NAME=n1", "KV_DATA_DIR=/srv/kv");
   assert.equal(
     await next("kv[7]: ERROR --election-timeout is too short", answers),
-    "correct KV_ELECTION_TIMEOUT in /etc/kv.conf",
+    `${UNEXPLAINED} | the error refers to KV_ELECTION_TIMEOUT in /etc/kv.conf`,
   );
   assert.equal(
     await next("kv[7]: ERROR bad name in data-dir after an election timeout", answers),
@@ -90,11 +96,14 @@ Deno.test("a class and a flag of Java are traced to their settings", async () =>
   const answers = settings("authorizer.class=site.Authorizer", "JAVA_OPTS=-XX:+UseOldGC");
   assert.equal(
     await next("kv[7]: ERROR no class site.Authorizer", answers),
-    "correct authorizer.class in /etc/kv.conf",
+    `${UNEXPLAINED} | the error refers to authorizer.class in /etc/kv.conf`,
   );
   const error = "kv[7]: Unrecognized VM option 'UseOldGC'";
   const logs = journal(error, "kv[7]: Error: A fatal exception has occurred. Program will exit.");
-  assert.equal(await next(error, { ...answers, ...logs }), "correct JAVA_OPTS in /etc/kv.conf");
+  assert.equal(
+    await next(error, { ...answers, ...logs }),
+    `${UNEXPLAINED} | the error refers to JAVA_OPTS in /etc/kv.conf`,
+  );
 });
 
 Deno.test("the advice for guessed members keeps its condition", async () => {

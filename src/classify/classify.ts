@@ -11,7 +11,7 @@ import { withUnconfirmedConfig } from "../rules/policy/cut_off_config.ts";
 import { lacksRootEverywhere } from "../rules/hosts/node_fit.ts";
 import { alarms, reachesNobody } from "../rules/reports/refused_writes_and_alarms.ts";
 import { undeclaredEffect } from "../rules/steps/s13_undeclared_effect.ts";
-import { readOnly } from "../rules/policy/s23_paused.ts";
+import { overduePause, readOnly } from "../rules/policy/s23_paused.ts";
 import { servesOldData } from "../rules/data/s32_rollback.ts";
 import { bootstrapOrRefuse } from "./no_quorum/bootstrap.ts";
 import { choose } from "./choose.ts";
@@ -135,6 +135,7 @@ function withAlarms(input: Input, verdict: Verdict): Verdict {
     undeclaredEffect(input) ?? [],
     alarms(input.seen),
     overdueMaintenances(input),
+    overduePause(input.target) ?? [],
   ].flat();
   if (raised.length === 0 || verdict.kind === "change" || verdict.kind === "quorumLost") return verdict;
   if (verdict.kind === "steady") return { kind: "refused", refusals: [...raised, ...verdict.deferred ?? []] };

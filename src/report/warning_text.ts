@@ -8,7 +8,7 @@ import type { Target } from "../model/facts/observation.ts";
 import { endOfPause, pauseText } from "../model/policy/pause.ts";
 import type { Line } from "./lines.ts";
 
-export const PAUSED = "nothing is changed or repaired until you remove policy.paused";
+const PAUSED = "nothing is changed or repaired until you remove policy.paused";
 
 /** The value of the line `paused`. Undefined if the service is not paused. */
 export function pausedText(target: Target): string | undefined {

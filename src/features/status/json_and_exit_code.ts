@@ -27,6 +27,7 @@ import { expiriesIn } from "../../model/facts/certificate_expiry.ts";
 import { checkedSurvivors } from "../../playbook/survey/survivors.ts";
 import { type ApprovalStatus, approvalStatus } from "./approval.ts";
 import { clientConfigsOf, type ClientConfigStatus, clientsOf, type ClientStatus } from "./clients.ts";
+import { type PauseStatus, pauseStatus } from "./pause.ts";
 
 /** One service, with the result of its check. */
 export interface CheckedService {
@@ -114,8 +115,10 @@ export interface StatusDocument {
     readonly diagnoses?: readonly Diagnosis[];
     /** The last plan that was approved. Omitted if the nodes have no record of one. */
     readonly approval?: ApprovalStatus;
-    /** `policy.paused` is set. */
+    /** The service is paused, by `policy.paused` or by `maintain --pause`. */
     readonly paused?: true;
+    /** The pause of `maintain --pause`. */
+    readonly pause?: PauseStatus;
     /** `policy.allow`. */
     readonly allow?: readonly string[];
     /** `policy.readOnly`. */
@@ -203,7 +206,7 @@ function serviceStatus(checked: CheckedService): StatusDocument["services"][numb
     ...configuredOf(protections),
     ...(diagnoses.length === 0 ? {} : { diagnoses }),
     ...approvalStatus(checked),
-    ...(target.policy.paused ? { paused: true } : {}),
+    ...pauseStatus(target),
     ...(target.policy.allow && { allow: target.policy.allow }),
     ...(target.policy.readOnly === undefined ? {} : { readOnly: target.policy.readOnly }),
     ...(unsent.length === 0 ? {} : { unsentAlerts: unsent }),

@@ -23,7 +23,7 @@ import { logText, unreceivedWrites } from "../../report/recovery_prompt.ts";
 import { stateText } from "../../report/format.ts";
 import { blank, columns, type Line, type Span } from "../../report/lines.ts";
 import { pathFindings, pathMatrixText } from "../../report/path_matrix.ts";
-import { PAUSED, warningLines } from "../../report/warning_text.ts";
+import { pausedText, warningLines } from "../../report/warning_text.ts";
 import type { CheckedService } from "./json_and_exit_code.ts";
 import { brokenIn, protectionFacts, withProtectionNotices } from "./protections.ts";
 import { approvalFacts } from "./approval.ts";
@@ -47,6 +47,7 @@ interface StatusParts {
  */
 export function statusParts(checked: CheckedService, verbose: boolean): StatusParts {
   const { target, seen, assessment, unsent = [] } = checked;
+  const paused = pausedText(target);
   return {
     facts: [
       ["state", stateFact(checked)],
@@ -62,7 +63,7 @@ export function statusParts(checked: CheckedService, verbose: boolean): StatusPa
     nodes: nodeTable(checked),
     warnings: withProtectionNotices(checked, assessment.warnings).filter(({ minor }) => verbose || !minor),
     operation: [
-      ...(target.policy.paused ? [["paused", ["yellow", PAUSED]] as const] : []),
+      ...(paused === undefined ? [] : [["paused", ["yellow", paused]] as const]),
       ...(target.policy.allow ? [["allowed", target.policy.allow.join(", ") || "nothing"] as const] : []),
       ...(target.policy.window ? [["window", windowText(target.policy.window)] as const] : []),
       ...approvalFacts(checked, verbose),

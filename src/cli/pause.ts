@@ -10,7 +10,7 @@ import type { Target } from "../model/facts/observation.ts";
 import { type Pause, pauseText, resumeCommand } from "../model/policy/pause.ts";
 import { fileJournal } from "../state/journal.ts";
 import { messageOf } from "../state/state_error.ts";
-import { type Cli, EXIT, say, stateDir, UsageError, viaSsh, warningLine } from "./cli.ts";
+import { type Cli, EXIT, Exit, say, stateDir, UsageError, viaSsh, warningLine } from "./cli.ts";
 import { readFiles, selectCheckable } from "./config.ts";
 import { operatorOf, type RequestFlags } from "./request_run.ts";
 
@@ -39,6 +39,10 @@ export async function pauseOrResume(
   const pause = stated &&
     { by: operatorOf(cli), reason: stated.reason, sinceMs, untilMs: sinceMs + Math.round(stated.forMs) };
   const result = await setPause(run, pause, flags.dryRun);
+  if (result.stateError !== undefined && result.storedOn.length === 0) {
+    const nodes = result.lacking.map(({ node, error = "no answer" }) => `${node}: ${error}`);
+    throw new Exit(EXIT.failed, `nothing was stored: ${[result.stateError, ...nodes].join("; ")}`);
+  }
 
   const outcome = outcomeText(service, pause, result, flags.dryRun);
   const warnings = [...warningsAbout(run.target, pause, result)];
@@ -56,16 +60,9 @@ export async function pauseOrResume(
   }
   if (flags.output === "json") {
     const { storedOn, lacking } = result;
-    cli.out.write(
-      `${
-        JSON.stringify({
-          service,
-          paused: pause !== undefined || run.target.policy.paused,
-          storedOn,
-          lacking: lacking.map(({ node }) => node),
-        })
-      }\n`,
-    );
+    const paused = pause !== undefined || run.target.policy.paused;
+    const document = { service, paused, storedOn, lacking: lacking.map(({ node }) => node) };
+    cli.out.write(`${JSON.stringify(document)}\n`);
   } else if (!flags.quiet) {
     const next = pause && !flags.dryRun ? [[`To end the pause: ${resumeCommand(service)}`]] : [];
     say(cli, flags, [[outcome], ...storedText(pause, result, flags.dryRun), ...next]);
@@ -114,7 +111,7 @@ function* warningsAbout(
       : `no answer from ${silent}, where another management node may have stored a pause`;
   }
   if (pause && storedOn.length === 0) {
-    yield "no node has the pause, so another management node does not obey it yet";
+    yield "no node has the pause yet, so only the runs that use this state directory obey it";
   }
   if (pause && isRunActive) yield "a run is active, and finishes the change that it has begun";
   if (!pause && policy.paused) yield "the service stays paused, because the config has `policy.paused: true`";

@@ -68,3 +68,12 @@ emptyFolder.test("a wrong use of --pause or --resume is a usage error, and pause
   }
   assert.equal(JSON.parse((await run("status", "-o", "json")).out).services[0].paused, undefined);
 });
+
+emptyFolder.test("a pause that can be stored nowhere fails, and says so", async ({ run, write, dir }) => {
+  await write("quorate.yaml", unreachable);
+  await write("file", "");
+  const stated = await run(...PAUSE, "a", "--state", `${dir}/file`);
+  assert.equal(stated.code, 1);
+  assert.match(flat(stated), /nothing was stored: cannot write .*; n3: no answer/);
+  assert.doesNotMatch(flat(stated), /is paused|To end the pause|later run/);
+});

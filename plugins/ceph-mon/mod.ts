@@ -28,7 +28,7 @@ import { osdsInSnapshot, REBUILD_FROM_OSDS } from "./recovery/osds.ts";
 import { monitorSurvey } from "./recovery/survey.ts";
 import { cephMonOptions } from "./options_spec.ts";
 import { joinNeeds, memberNeeds, readinessShell } from "./readiness/needs.ts";
-import { upgradeForbids, upgradesOf } from "./upgrade/path.ts";
+import { oldestPeer, upgradeForbids, upgradesOf } from "./upgrade/path.ts";
 import { joinerVersionOf } from "./upgrade/steps.ts";
 import { monitorLoad } from "./recovery/load.ts";
 import { monitorConsequences } from "./recovery/osd_maps.ts";
@@ -119,7 +119,11 @@ export const cephMon = definePlugin({
           lostLine: "calling (new|fresh|monitor) election|starting mon[.]",
         },
       },
-      upgrade: { upgrades: upgradesOf(name, options, nodes), joinerVersion: joinerVersionOf(name, options) },
+      upgrade: {
+        upgrades: upgradesOf(name, options, nodes),
+        oldestPeer,
+        joinerVersion: joinerVersionOf(name, options),
+      },
       nodeTests: [
         { when: "member", on: memberNeeds(name, options) },
         { when: "join", on: joinNeeds(options) },

@@ -45,6 +45,7 @@ import { etcdLoad, etcdSurvey } from "./recovery/survey.ts";
 import { leftover } from "./upgrade/leftovers.ts";
 import { upgradesOf } from "./upgrade/path.ts";
 import { joinerVersionOf } from "./upgrade/steps.ts";
+import { oldestPeer } from "./versions/minors.ts";
 import { cannotRestore } from "./versions/rules.ts";
 import { detailsOf } from "./details.ts";
 import backupShell from "./tasks/backup.sh" with { type: "text" };
@@ -199,6 +200,7 @@ export const etcd = definePlugin({
       upgrade: {
         exchanged: (facts) => detailsOf(facts).age !== undefined,
         upgrades: (wanted, seen, back) => upgradesOf(options, nodes, wanted, seen, back),
+        oldestPeer,
         joinerVersion: joinerVersionOf({ service: name, options }),
       },
       nodeTests: [

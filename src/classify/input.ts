@@ -35,6 +35,7 @@ export interface Judge extends
     | "provision"
     | "installerIds"
     | "joinerVersion"
+    | "oldestPeer"
     | "consequences"
   > {
   drift(facts: NodeFacts, node: HostNode, member: Member, seen: Observation): Drift;

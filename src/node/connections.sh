@@ -11,6 +11,7 @@
 #   own ADDRESS                   a local address of a connection on these ports
 #   from ADDRESS                  a host that is connected to one of the ports; `more` stands for all after the first 500
 #   to ADDRESS PID CGROUP NAME    a local process that is connected to one of the ports at ADDRESS
+#   at ADDRESS PID CGROUP NAME    without a member: a process that listens on one of the ports; ADDRESS ends in :PORT
 #   ssh ADDRESS                   a host with an SSH connection to this one
 #   member CGROUP                 the control group of the member
 #   listed, sum NUMBER            the end of the connections, and the checksum of FILE
@@ -33,6 +34,7 @@ look_connections() {
 	function table(f){while((getline<f)>0){
 		ok=1;split($2,l,":");split($3,r,":");k="socket:[" $10 "]"
 		if($4=="0A"&&any&&k in by)ports=ports " " l[2]
+		if($4=="0A"&&!pid&&index(ports,l[2]))at[k]=$2
 		if($4!="01")continue
 		if(l[2]=="0016")say("ssh " r[1])
 		if(index(ports,l[2])){say("own " l[1]);held++;if(!had[r[1]]++)say(++n>500?"more":"from " r[1])}
@@ -48,6 +50,7 @@ look_connections() {
 			for(q=p;q>1&&field(q,"comm","^")!~/^sshd/;)q=field(q,"status","^PPid:.")+0
 			if(q<2)say("to " to[k] " " p " " group(p) " " field(p,"comm","^"))
 		}
+		for(k in at){if(!all++)others();if(p=by[k]+0)say("at " at[k] " " p " " group(p) " " field(p,"comm","^"))}
 		if(!ok||ports=="")exit 1
 		if(file){
 			say("listed");fflush()

@@ -54,16 +54,20 @@ export function readConnections(asks: Asks, memberUnit: string | undefined): Con
     ...new Set(rows(kind).flatMap(([word = ""]) => readKernelAddress(word) ?? canonicalIp(word) ?? [])),
   ];
   const memberGroup = rows("member")[0]?.[0];
-  const outgoing = rows("to").flatMap(([hex = "", pid, cgroup = "", ...name]) => {
-    const to = readKernelAddress(hex);
-    const unit = unitOf(cgroup);
-    const isInMemberContainer = cgroup === memberGroup && CONTAINER_ID.test(cgroup);
-    const isOwnUnit = unit !== undefined && (unit === memberUnit || /^quorate\b/.test(unit));
-    // Replace unprintable characters, because any user can give a process a name with control characters.
-    const program = unit ?? name.join(" ").replace(/[^ -~]/g, "?");
-    if (to === undefined || program === "" || isInMemberContainer || isOwnUnit) return [];
-    return { to, program, pid: Number(pid), isUnit: unit !== undefined };
-  });
+  const processes = (kind: string) =>
+    rows(kind).flatMap(([endpoint = "", pid, cgroup = "", ...name]) => {
+      const [hex = "", port = ""] = endpoint.split(":");
+      const address = readKernelAddress(hex);
+      const unit = unitOf(cgroup);
+      const isInMemberContainer = cgroup === memberGroup && CONTAINER_ID.test(cgroup);
+      const isOwnUnit = unit !== undefined && (unit === memberUnit || /^quorate\b/.test(unit));
+      // Replace unprintable characters, because any user can give a process a name with control characters.
+      const program = unit ?? name.join(" ").replace(/[^ -~]/g, "?");
+      if (address === undefined || program === "" || isInMemberContainer || isOwnUnit) return [];
+      return { address, port: parseInt(port, 16), program, pid: Number(pid), isUnit: unit !== undefined };
+    });
+  const outgoing = processes("to").map(({ address, port: _, ...process }) => ({ to: address, ...process }));
+  const listeners = processes("at");
   const configChecksum = rows("sum")[0]?.[0];
   return {
     own: addresses("own"),
@@ -71,6 +75,7 @@ export function readConnections(asks: Asks, memberUnit: string | undefined): Con
     isTruncated: rows("more").length > 0,
     logins: addresses("ssh"),
     outgoing,
+    ...listeners.length > 0 && { listeners },
     ...configChecksum && { configChecksum },
     ...isConfigHung && { isConfigHung },
   };

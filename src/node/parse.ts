@@ -96,6 +96,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     process,
     aside: readAsides(asks.aside, service, asks["aside-times"]),
     data: data.state === "damaged" && isSuspected ? { ...data, suspected: true } : data,
+    ...byPlugin.statedIds?.[0] && { statedIds: byPlugin.statedIds },
     ...(lastError === undefined ? {} : { lastError: shortened(lastError) }),
     ...changedSinceExit && { changedSinceExit },
     ...(process === "yes" && readActivity(asks, service, document)),

@@ -11,6 +11,7 @@ import {
   type Objection,
   type Observation,
   oneAtATime,
+  parseVersion,
   type Service,
   upgradesBy,
 } from "quorate";
@@ -27,6 +28,12 @@ const RELEASES = [16, 17, 18, 19, 20];
 const paths = RELEASES.flatMap((from) =>
   RELEASES.filter((to) => to > from && to <= from + 2).map((to) => [`${from}.2`, `${to}.2`] as const)
 );
+
+/** A monitor takes no part in a quorum whose release is more than two apart from its own. */
+export function oldestPeer(version: string): string | undefined {
+  const [release] = parseVersion(version) ?? [];
+  return release === undefined ? undefined : `${release - 2}.0`;
+}
 
 export const upgradesOf = (
   service: string,

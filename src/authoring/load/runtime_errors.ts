@@ -173,6 +173,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     namedMembers: () => [],
     exchanged: () => false,
     upgrades: () => [],
+    oldestPeer: () => undefined,
     backupData: () => undefined,
     backupReadBack: () => undefined,
     consequences: () => ({ objection: broken }),

@@ -250,6 +250,16 @@ export interface LogEnd {
   readonly called?: string;
 }
 
+/** An id that one place on a node states. All places on a node must agree. */
+export interface StatedId {
+  readonly of: "member" | "cluster";
+  readonly id: string;
+  /** The place, as a noun phrase: a path, or such as "node.id in /etc/kafka/server.properties". */
+  readonly place: string;
+  /** `data`: only the service writes it. `list`: the host's entry in a member list that an operator edits. */
+  readonly kind: "data" | "setting" | "list";
+}
+
 export interface NodeFacts {
   readonly node: string;
   readonly reached: boolean;
@@ -272,6 +282,8 @@ export interface NodeFacts {
   /** Whether any process of this service is running. */
   readonly process: Tri;
   readonly data: DataFacts;
+  /** The ids in the node's directories and settings. Only needed of a member that does not serve. */
+  readonly statedIds?: readonly StatedId[];
   /** The last fatal log line of a service that has failed, shortened. */
   readonly lastError?: string;
   /**

@@ -22,6 +22,13 @@ export interface Connections {
     readonly pid?: number;
     readonly isUnit: boolean;
   }[];
+  /** The processes that listen on the service's ports. Only read while the member has no process. */
+  readonly listeners?: readonly {
+    readonly address: string;
+    readonly port: number;
+    readonly program: string;
+    readonly pid: number;
+  }[];
   /** The checksum of the service's client configuration. Omitted if the host has none. */
   readonly configChecksum?: string;
   /** Reading the client configuration did not finish, so its checksum is unknown. */

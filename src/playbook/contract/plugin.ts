@@ -55,6 +55,8 @@ export interface NodeReading {
   readonly view: ServiceView | undefined;
   /** The owner of the data on the disk, read without help from the service. */
   readonly disk: Identity | "none" | "unknown";
+  /** Each place that states an id of the member, if the service has several. Quorate reports a difference. */
+  readonly statedIds?: NodeFacts["statedIds"];
   /** The disk itself shows that it is a package's default to which nothing was ever written (S1). */
   readonly unwritten?: boolean;
   /** The data has the ids that every default installation has. So another host with the same ids need not be a copy (S3). */

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { HostNode, Identity, RecordedMember, ServiceView } from "../../model/facts/node.ts";
+import type { HostNode, Identity, NodeFacts, RecordedMember, ServiceView } from "../../model/facts/node.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";
 import type { Settings } from "../../model/settings/settings.ts";
 import type { Host } from "../host.ts";
@@ -129,6 +129,20 @@ export class ZooKeeper extends Cluster<Server> implements ZabMedium {
   votesEmpty({ env, marks, volume: { disk, files } }: Host): boolean {
     return disk === undefined && files.has("myid") && !marks.has("guard") &&
       ((marks.get("first") ?? env).get("db.autocreate") !== "false" || files.has("initialize"));
+  }
+  override amend({ env, node, volume }: Host, facts: NodeFacts): NodeFacts {
+    const myid = volume.disk?.memberId ?? volume.files.get("myid");
+    const [own, other] = readList(env.get(SERVERS) ?? "").filter(({ peerUrls }) =>
+      peerUrls[0]?.startsWith(`${node.address}:`)
+    );
+    if (myid === undefined || own === undefined || other !== undefined) return facts;
+    return {
+      ...facts,
+      statedIds: [
+        { of: "member", id: myid, place: "myid", kind: "setting" },
+        { of: "member", id: own.id, place: "its line in the list of servers", kind: "list" },
+      ],
+    };
   }
   open(host: Host): Disk | string {
     const { env, volume } = host;

@@ -8,7 +8,7 @@ import { readAsks } from "../../../src/node/parse.ts";
 import { Host, n1, service } from "../../unit/node/host.ts";
 
 /** The connections of a host whose /proc has a member (10), an OSD (20), Quorate's query (31), and a container (40). */
-async function connectionsOf(ports: readonly number[], sockets: readonly string[]) {
+async function connectionsOf(ports: readonly number[], sockets: readonly string[], memberPid = "10") {
   await using host = new Host();
   const processes = [
     [10, 1, "mon", "mon.service", [1, 2]],
@@ -30,7 +30,7 @@ async function connectionsOf(ports: readonly number[], sockets: readonly string[
   const rows = sockets.map((socket) => `0: ${socket.replace(/ (\d+)$/, " 0:0 0:0 0 0 0 $1")}\n`);
   if (rows.length > 0) host.write("proc/net/tcp", rows.join(""));
   const subject = service(host, { ports: () => ports.map((port) => ({ port, use: "peer" })) });
-  const script = askScript(subject, `pid=10 SSH_CLIENT=\n${askConnections(subject, n1)}`)
+  const script = askScript(subject, `pid=${memberPid} SSH_CLIENT=\n${askConnections(subject, n1)}`)
     .replaceAll(/\/proc\/(?="|net)/g, host.path("proc/"));
   return readConnections(readAsks((await host.sh(script)).bytes, subject) ?? {}, "mon.service");
 }
@@ -55,6 +55,16 @@ Deno.test("the check names the programs that are connected, but neither the memb
       ]),
     });
   }
+});
+
+Deno.test("without a member, the check names the other programs that listen on its ports", async () => {
+  const sockets = ["00000000:0CE4 00000000:0000 0A 3000000003", "0100000A:0CE5 00000000:0000 0A 5"];
+  assert.deepEqual((await connectionsOf([3300], sockets, ""))?.listeners, [
+    { address: "0.0.0.0", port: 3300, program: "osd@0.service", pid: 20, isUnit: true },
+  ]);
+  assert.equal((await connectionsOf([3300], sockets))?.listeners, undefined);
+  const justStarted = ["00000000:0CE4 00000000:0000 0A 1"];
+  assert.equal((await connectionsOf([3300], justStarted, ""))?.listeners, undefined);
 });
 
 Deno.test("the list of connections is bounded, and unknown without the kernel's table", async () => {

@@ -17,6 +17,8 @@ export interface UpgradeCapability {
    * this version cannot be reached. `mayGoBack`: downgrades are allowed. If omitted, the service cannot be upgraded.
    */
   upgrades?(version: string, seen: Observation, mayGoBack: boolean): readonly Upgrade[] | Refusal;
+  /** The oldest version that can be in one cluster with `version`, such as "3.5". If omitted, no limit is known. */
+  oldestPeer?(version: string): string | undefined;
   /** Lets a repair give a member the version that it had, while an upgrade is paused. If omitted, it gets the installed one. */
   readonly joinerVersion?: {
     /** The steps that install a version on a node without a running member. None if that is not possible. */

@@ -67,6 +67,7 @@ const HARMS: Readonly<Record<ReasonKind, readonly [Harm, why: string] | undefine
   twoClusters: ["foreignData", "either cluster may have the data that counts"],
   givenUpIsBack: ["foreignData", "clients may have written to both clusters"],
   notThisService: ["wrongConfig", "the cluster may be another service's"],
+  contradiction: ["unknownState", "either of two facts may be the wrong one"],
   contradicts: ["foreignData", "a restore by hand looks like a start on an empty disk"],
   runs: ["foreignData", "the process may serve other clients"],
   answers: ["foreignData", "another program has the port"],

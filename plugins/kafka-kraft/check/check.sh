@@ -81,6 +81,13 @@ kafka_named_directories() {
 		sed -E 's/^[[:space:]]+|[[:space:]]+$//g; s/.*[][[:space:]*?\\].*/unreadable/' | grep . || echo /tmp/kafka-logs
 }
 
+# LINES: prints the ids in the directories that these settings name, as `DIR/meta.properties:KEY=ID`.
+kafka_directory_ids() {
+	for kafka_file in $(kafka_named_directories "$1"); do
+		grep -sHE '^(cluster|node|broker)\.id=' -- "$kafka_file/meta.properties" || :
+	done
+}
+
 # HOST:PORT CONFIG HOME REQUEST: the answers that check/read.ts gets. REQUEST asks a controller for its settings.
 # The properties file may hold passwords, so only the needed keys leave the node.
 # Reads: dir, pid, service (from the caller).
@@ -111,6 +118,7 @@ kafka_check() {
 	[ -n "$pid" ] || kafka_check_static
 	# If nothing has answered, the node's credentials may be the reason.
 	[ -s quorum.out ] || [ ! -e "$2" ] || ask credentials 0 kafka_credentials
+	[ -s quorum.out ] || ask directories 0 kafka_directory_ids settings.out
 	grep -qs '^[[:space:]]*authorizer\.class\.name' -- "$2" || return 0
 	ask authorizer 0 kafka_settings "$2" 'authorizer\.class\.name|super\.users|([[:alnum:]_.-]+\.)?principal\.builder\.class'
 	ask user 0 kafka_own_user

@@ -4,13 +4,11 @@
  * @module
  */
 import {
-  advise,
   type Asked,
   type Asks,
   type HostNode,
   lastErrorOf,
   type NodeReading,
-  type Notice,
   outputOf,
   upgradeMarksIn,
 } from "quorate";
@@ -21,7 +19,7 @@ import { autoJoinNotices } from "../auto_join/setting.ts";
 import { isBroker, metadataDirIn } from "../broker/broker.ts";
 import { shutdownNotices } from "../broker/shutdown.ts";
 import type { ControllerDetails } from "../details.ts";
-import { endpointOf, type KafkaKraftOptions, nodeIdIn } from "../options.ts";
+import { endpointOf, type KafkaKraftOptions } from "../options.ts";
 import { logOf, votersOf } from "../recovery/survey.ts";
 import { certificatePrincipal, coldStartNotices } from "../security/cold_start.ts";
 import { givenIn, runningIn } from "../settings/running.ts";
@@ -36,6 +34,7 @@ import { answersIn } from "./answers.ts";
 import { storedPositions } from "./position.ts";
 import { fetchingObservers } from "./progress.ts";
 import { settingsIn, unsupportedOn } from "./settings.ts";
+import { statedIdsIn } from "./stated_ids.ts";
 import { accessOf } from "./access.ts";
 import { readView } from "./view.ts";
 
@@ -97,6 +96,9 @@ export function readController(allAsks: Asks, node: HostNode, options: KafkaKraf
         version: versionIn(asks.arguments) ?? versionIn(asks.jar),
       },
     disk,
+    statedIds: typeof disk === "object"
+      ? statedIdsIn(asks, settings, endpointOf(node, options), options)
+      : [],
     damage: asks.disk?.code === DAMAGED ? lastErrorOf(asks.disk) : undefined,
     blank: isBlank(asks),
     latchOutdated: joining,
@@ -131,35 +133,9 @@ export function readController(allAsks: Asks, node: HostNode, options: KafkaKraf
     ...typeof log === "object" && { storedPositions: storedPositions(outputOf(asks["log-end"]) ?? "") },
     storedMembers,
     notices: unsupported === undefined
-      ? [...features.notices, ...advice, ...obstacles, ...otherNodeId(asks, disk, settings, options)]
+      ? [...features.notices, ...advice, ...obstacles]
       : [{ code: "unit", certainty: "proven", text: unsupported.evidence }, ...obstacles],
   };
-}
-
-/** Kafka exits if its properties have another id than its data. `apply` corrects that for a latched member. */
-function otherNodeId(
-  asks: Asks,
-  disk: NodeReading["disk"],
-  settings: NodeReading["settings"],
-  { config }: KafkaKraftOptions,
-): readonly Notice[] {
-  const configured = settings?.["node.id"];
-  if (typeof disk !== "object" || configured === undefined || asks.latch?.code === 0) return [];
-  const stored = nodeIdIn(disk.memberId);
-  const isRunning = typeof answersIn(asks.quorum).last === "object";
-  if (stored === configured || isRunning || overridesIn(asks).has("node.id")) return [];
-  return [{
-    code: "identity",
-    certainty: "proven",
-    text: `${config} has node.id=${configured}, but the data belongs to node ${stored}`,
-    cure: advise(
-      {
-        if: "that is the node's own data",
-        set: `node.id in ${config}, and in any list of voters, to the id of the data`,
-      },
-      { doNot: ["format", "anything"] },
-    ),
-  }];
 }
 
 /** The directory has ids, but no log. That is normal for a founder, which starts on the snapshot that `format` wrote. */

@@ -27,8 +27,7 @@ export function locateServers(
   const readable = servers.filter((zk) => zk !== undefined);
   return hosts.map(({ name, member }, index) => {
     const found = servers[index];
-    // A wiped disk has lost its myid too.
-    const zk = found?.isStopped ? { ...found, myid: found.myid ?? member?.id } : found;
+    const zk = found && { ...found, myid: idOfOwnLine(found, member) };
     return {
       name,
       member,
@@ -37,6 +36,13 @@ export function locateServers(
       clientPort: clientPortOf(member, zk),
     };
   });
+}
+
+/** The id that selects the server's line. A wrong `myid` would select another host's, and the node check reports it. */
+function idOfOwnLine(zk: FoundServer, member: RecordedMember | undefined): string | undefined {
+  // A wiped disk has lost its myid too.
+  if (zk.myid === undefined) return zk.isStopped ? member?.id : undefined;
+  return zk.session === undefined ? zk.listedId ?? zk.myid : zk.myid;
 }
 
 /** The hosts of all voters that any server lists. Each line is read alone, because several may have the same key. */

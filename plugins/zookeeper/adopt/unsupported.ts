@@ -25,7 +25,7 @@ import {
 import { clientPortOf } from "./server_hosts.ts";
 import { isTrue } from "../check/member_list.ts";
 import { hasTlsPort, LISTED_TLS_PORT } from "../settings/listed_tls_port.ts";
-import { idMismatch } from "../check/myid.ts";
+import { missingId } from "../check/myid.ts";
 import { rejoinSafely, standaloneRisk } from "../check/standalone.ts";
 import { hostIn, plainHost } from "../address.ts";
 
@@ -246,13 +246,14 @@ function outsideOfList(zk: FoundServer, all: readonly FoundServer[]): SetupProbl
   }
   // If two lines have the same `server.N` key, that key does not identify this host.
   if (lines.filter((line) => line.startsWith(`server.${listed}=`)).length > 1) return undefined;
-  const found = myid && String(Number(myid));
-  // If the id of a stopped server is in the list, a config can be written, and the node check reports the
-  // mismatch. That needs a serving server, because without its member list this host would get the address
-  // from another server's line.
-  const isPlaced = zk.isStopped && ownLine(zk) !== undefined && all.some((one) => one.session !== undefined);
-  if (listed === undefined || listed === found || !isPath(dataDir) || isPlaced) return undefined;
-  const { text, cure } = idMismatch({ dataDir: trimmed(dataDir), found, listed });
+  if (listed === undefined || !isPath(dataDir)) return undefined;
+  if (myid !== undefined) {
+    return Number(myid) === Number(listed) ? undefined : noRestart(
+      `it serves, but its next start would fail: myid has the id ${myid}, and ${config} has this host as server.${listed}`,
+      advise({ correct: "the file that has changed since its start" }, { note: "that needs no restart" }),
+    );
+  }
+  const { text, cure } = missingId(trimmed(dataDir), listed);
   const mayOutvote = !zk.hasEpochs && all.some((one) => one.hasEpochs || one.session !== undefined);
   const problem = noRestart(
     text,

@@ -1,41 +1,50 @@
 /**
- * Compares a server's id in `myid` with its line in the list of servers, and with its latch.
+ * Compares a server's id in `myid` with the host's line in the list of servers, and with its latch.
  *
  * Quorate never repairs `myid`, because only that file distinguishes this server's data from a copy of another
  * server's.
  *
  * @module
  */
-import { type AdviceText, advise, type Asks, type HostNode, linesOf, type Notice, outputOf } from "quorate";
+import {
+  type AdviceText,
+  advise,
+  type Asks,
+  type HostNode,
+  linesOf,
+  type NodeReading,
+  type Notice,
+  outputOf,
+} from "quorate";
 import { peerAddress, type ZooKeeperOptions } from "../options.ts";
 import { hasWildcard, listedIn, ownId } from "../settings/wildcard_address.ts";
+import { isStandalone } from "./standalone.ts";
 
 /** The exit code of `zk_disk_id` for a directory without data. */
 const NO_DATA = 1;
 
-/** A server's id according to its files. */
-interface Ids {
-  readonly dataDir: string;
-  /** The id in `myid`. */
-  readonly found: string | undefined;
-  /** The id in the `server.N` line that has this host's address. */
-  readonly listed: string;
-}
+/** A missing id, and the one that the list has for this host. */
+export const missingId = (
+  dataDir: string,
+  listed: string,
+): { readonly text: string; readonly cure: AdviceText } => ({
+  text:
+    `${dataDir}/myid is missing or holds no id, but the list of servers has this host as server.${listed}`,
+  cure: advise({ write: [listed, `${dataDir}/myid`] }),
+});
 
-/** The mismatch, and the change that removes it. Without a latch, nothing proves that the list is right. */
-export function idMismatch(
-  { dataDir, found, listed }: Ids,
-): { readonly text: string; readonly cure: AdviceText } {
-  const content = found === undefined ? "is missing or holds no id" : `has the id ${found}`;
-
-  return {
-    text: `${dataDir}/myid ${content}, but the list of servers has this host as server.${listed}`,
-    cure: advise(
-      { write: [listed, `${dataDir}/myid`] },
-      "or",
-      found !== undefined && { if: `${found} is right`, correct: "the list on all servers" },
-    ),
-  };
+/** The id in `myid`, and the one in the `server.N` line that has this host's address. */
+export function statedIds(
+  asks: Asks,
+  options: ZooKeeperOptions,
+  node: HostNode | undefined,
+): NodeReading["statedIds"] {
+  const found = ownId(asks);
+  const listed = node && listedId(asks, options, node);
+  return found === undefined || listed === undefined || isStandalone(asks) ? [] : [
+    { of: "member", id: found, place: `${options.dataDir}/myid`, kind: "setting" },
+    { of: "member", id: listed, place: "its line in the list of servers", kind: "list" },
+  ];
 }
 
 /**
@@ -61,17 +70,17 @@ export function idNotices(
   const found = ownId(asks);
   const listed = node && listedId(asks, options, node);
   const { dataDir } = options;
-  const isListedUnderOtherId = listed !== undefined && listed !== found;
-  const needsCorrection = isListedUnderOtherId && !serves && hasMemberData(asks);
-  const mismatch = needsCorrection ? explainMismatch({ dataDir, found, listed }, latched) : undefined;
-  if (mismatch !== undefined) {
+  const isMissing = found === undefined && listed !== undefined && (latched ?? listed) === listed;
+  if (isMissing && !serves && hasMemberData(asks)) {
+    const { text, cure } = missingId(dataDir, listed);
+    const unless = latched && "the data is a copy of another server's";
     const restart = asks.port !== undefined && advise({ restart: "ZooKeeper", on: "this host" });
     const risk = !hasSynchronized(outputOf(asks.epochs)) && MAY_OUTVOTE;
     return [{
       code: "identity",
       certainty: "probable",
-      text: mismatch.text,
-      cure: advise(mismatch.cure, "then", restart, risk),
+      text,
+      cure: advise({ unless, do: cure }, "then", restart, risk),
       ...restart !== false && { effect: { does: "restarts" } },
     }];
   }
@@ -83,28 +92,6 @@ export function idNotices(
       `${dataDir}/myid has the id ${found}, but this node is server ${latched}. If an installer has changed only that file, ` +
       `write ${latched} into it again, and give the installer the ids that \`quorate inventory\` prints`,
   }];
-}
-
-/** The latch shows which of the two files has changed. Undefined if it agrees with neither. */
-function explainMismatch(ids: Ids, latched: string | undefined): ReturnType<typeof idMismatch> | undefined {
-  const { dataDir, found, listed } = ids;
-  const { text, cure } = idMismatch(ids);
-  if (latched === undefined) return { text, cure };
-  if (latched === listed) {
-    return {
-      text,
-      cure: advise({ unless: "the data is a copy of another server's", write: [listed, `${dataDir}/myid`] }),
-    };
-  }
-  if (latched !== found) return undefined;
-  return {
-    text: `${text}: change that key back to server.${found} on all servers`,
-    cure: advise(
-      { note: "the id in myid is right" },
-      ":",
-      { set: `server.${found} instead of server.${listed}`, in: "the list of every server" },
-    ),
-  };
 }
 
 /** The id of the only line with this node's address, or with a wildcard for it. */

@@ -36,7 +36,7 @@ import {
   readDisk,
   writtenDisk,
 } from "./identity.ts";
-import { idNotices } from "./myid.ts";
+import { idNotices, statedIds } from "./myid.ts";
 import { committedPosition, storedPositions } from "./position.ts";
 import { slowSyncNotices } from "./slow_sync.ts";
 import { isStandalone, standaloneNotices } from "./standalone.ts";
@@ -105,6 +105,7 @@ export function readZooKeeper(
   return {
     view: unlessFollowersAreSilent(view, asks, options),
     disk,
+    statedIds: statedIds(asks, options, node),
     ...stored.length > 0 && { storedFingerprints: stored },
     ...edges && newestLogIn(edges),
     ...edges && provesCommits && { storedPositions: storedPositions(edges.tail) },

@@ -45,6 +45,7 @@ const BY_REASON: Readonly<Record<ReasonKind, Certainty>> = {
   clientCannotConnect: "proven",
   clientFailed: "proven",
   clientStranded: "proven",
+  contradiction: "proven",
   contradicts: "proven",
   currentData: "proven",
   dataMissing: "proven",

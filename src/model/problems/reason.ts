@@ -81,6 +81,11 @@ export interface Reasons {
   readonly memberTwice: { readonly member: string; readonly nodes: readonly string[] };
   /** The node has this member's data at another address, and may not be the member's machine. */
   readonly possibleCopy: { readonly node: string; readonly member: string };
+  /** Two facts that must agree do not (`src/classify/picture`). `nodes` are those in doubt. */
+  readonly contradiction: {
+    readonly about: "process" | "ports" | "ids" | "versions" | "majority";
+    readonly nodes: readonly string[];
+  };
   /** The node's process, data and latch do not all name the same member. */
   readonly contradicts: {
     readonly node: string;

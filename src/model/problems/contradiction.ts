@@ -1,0 +1,23 @@
+/**
+ * Two facts about a service that cannot both be right. `src/classify/picture` finds them.
+ *
+ * @module
+ */
+import type { Observation } from "../facts/observation.ts";
+import { nodesOf, type Problem } from "./problem.ts";
+import type { Reason } from "./reason.ts";
+import type { Refusal } from "./refusal.ts";
+
+/** It forbids no change. It is a refusal only so that it reaches an operator. */
+export type Contradiction = Refusal & { readonly reason: Reason<"contradiction"> };
+
+export const isContradiction = (problem: Problem): problem is Contradiction =>
+  problem.reason?.kind === "contradiction";
+
+/** Whether a config that is generated now would contain the doubtful fact. A quorum's member list has the ids. */
+export const spoilsConfig = ({ state }: Observation, { reason: { about } }: Contradiction): boolean =>
+  about !== "versions" && (about !== "ids" || state !== "held");
+
+/** Whether the problem concerns only these nodes. */
+export const isOnlyAbout = (nodes: readonly string[], problem: Problem): boolean =>
+  nodesOf(problem).length > 0 && nodesOf(problem).every((node) => nodes.includes(node));

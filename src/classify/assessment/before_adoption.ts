@@ -6,6 +6,7 @@
  */
 import { advise } from "../../model/advice/advise.ts";
 import type { Assessment } from "../../model/problems/assessment.ts";
+import { isContradiction, isOnlyAbout } from "../../model/problems/contradiction.ts";
 import { withCaution } from "../../model/advice/manual_work.ts";
 import { conditionOf, mayRunElsewhere } from "../../model/facts/member_process.ts";
 import type { NodeFacts } from "../../model/facts/node.ts";
@@ -17,6 +18,7 @@ import {
   type Problem,
   withUnblock,
 } from "../../model/problems/problem.ts";
+import { distinct } from "../../model/problems/refusal.ts";
 import type { SetupObstacle, SetupProblem } from "../../playbook/contract/adopt.ts";
 import { afterStop } from "../advice/host_state.ts";
 import { toWork } from "../advice/own_errors.ts";
@@ -60,16 +62,29 @@ export function assessUnmanaged(
   unmet: readonly FailedTest[] = [],
 ): Unmanaged {
   const isComplete = input !== undefined && missed.length === 0;
-  const availability = isComplete ? assess(input).availability : "unknown";
-  const judged = obstacles.map((obstacle) =>
-    isComplete ? assessRemark(input, obstacle) : withCaution(obstacle)
-  );
-  const down = input === undefined ? [] : membersDown(input.seen, missed);
+  const { availability = "unknown", problems = [] } = isComplete ? assess(input) : {};
+  const contradictions = distinct([...obstacles, ...problems].filter(isContradiction));
+  const doubted = contradictions.flatMap(nodesOf);
+  const judged = obstacles.filter((obstacle) => !isContradiction(obstacle) && !isOnlyAbout(doubted, obstacle))
+    .map((obstacle) => isComplete ? assessRemark(input, obstacle) : withCaution(obstacle));
+  const down = input === undefined ? [] : membersDown(input.seen, [...missed, ...doubted]);
+  const [next] = contradictions.map((one) => ({ ...one, remedies: [{ do: "again", args: [] }] as const }));
+  if (next !== undefined) {
+    return { availability, problems: [...contradictions, ...down], next, later: judged };
+  }
+  return { availability, ...ranked(judged, down, input, unmet) };
+}
+
+function ranked(
+  judged: readonly SetupObstacle[],
+  down: readonly AdvisedProblem[],
+  input: Input | undefined,
+  unmet: readonly FailedTest[],
+): Omit<Unmanaged, "availability"> {
   const urgent = judged.find(({ comesFirst }) => comesFirst) ?? (down.length === 0 ? judged[0] : undefined);
   const causes = input === undefined || down.length === 0 ? [] : causesOf(input, down, unmet);
   const next = urgent ?? causes.find(({ unblock }) => unblock !== undefined) ?? down[0];
   return {
-    availability,
     ...causes.length > 0 && { causes },
     problems: urgent === undefined ? down : [...down, urgent],
     next: next && input ? withStop(input.seen, next, down) : next,

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { isContradiction, spoilsConfig } from "../../model/problems/contradiction.ts";
 import { forCluster } from "../../playbook/checks/discovery.ts";
 import type { Wishes } from "../../playbook/contract/adopt.ts";
 import { chooseConfig, sortedByName } from "./choose_config.ts";
@@ -40,7 +41,7 @@ export async function adopt(outside: Adopting, from: readonly From[], wishes: Wi
     kind: adoption.kind,
     service: serviceName(plugin.name, wishes),
     remarks: forCluster(adoption.remarks),
-    provisional: await checkProvisionally(outside, search, adoption.hosts ?? named),
+    provisional: adoption.provisional ?? await checkProvisionally(outside, search, adoption.hosts ?? named),
   };
 }
 
@@ -56,6 +57,14 @@ async function adoptService(
   if ("kind" in config) return { ...config, hosts: sortedByName(members.hosts) };
 
   const { text, plan, unseen } = config;
+  const contradictions = plan.assessment?.problems.filter(isContradiction) ?? [];
+  if (contradictions.some((one) => spoilsConfig(plan.seen, one))) {
+    return {
+      kind: "unkeepable",
+      remarks: contradictions.map((one) => ({ ...one, kind: "stop", nodes: one.reason.nodes })),
+      provisional: { plan, nodeOf: new Map(), missed: [] },
+    };
+  }
   const split = await outside.otherQuorum?.(plan.seen);
   if (split !== undefined) {
     return { ...stop(split.evidence, split.unblock), hosts: sortedByName(members.hosts) };

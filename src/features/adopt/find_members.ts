@@ -129,7 +129,10 @@ async function fromQuorum(
       members.find(({ node, name }) => host.isStopped && node === undefined && name === nodeOf(host));
   const named = hosts.slice(0, namedCount);
   const servesOnlyElsewhere = hosts.length > namedCount && !named.some(memberOn);
-  if (servesOnlyElsewhere) return { kind: "unkeepable", remarks: [servesWithout(named, members)] };
+  if (servesOnlyElsewhere) {
+    const host = hosts.find((one) => memberOn(one)?.health === "healthy")?.name ?? "HOST";
+    return { kind: "unkeepable", remarks: [servesWithout(named, members, earlier, host)] };
+  }
   const notes = earlier === undefined || onlyFollowersAsked(earlier) ? [] : [outNote(earlier)];
   return await fromList(progress, members, memberOn, { notes });
 }
@@ -227,23 +230,40 @@ const outNote = (seen: Observation): SetupProblem => ({
 });
 
 /**
- * The problem that a cluster serves without the named hosts. Either side may be wrong: the serving member may have
- * started alone, or the named host may have been removed.
+ * The problem that a cluster serves without the named hosts. Their join may be unfinished, or they may have been
+ * removed. Only if their own data has been in a quorum can the serving cluster be the wrong one. `earlier` is their check.
  */
-function servesWithout(named: readonly ProbedHost[], members: readonly Member[]): SetupObstacle {
-  const given = named.map(({ name }) => name).join(", ");
+function servesWithout(
+  named: readonly ProbedHost[],
+  members: readonly Member[],
+  earlier: Observation | undefined,
+  servingHost: string,
+): SetupObstacle {
+  const nodes = named.map(({ name }) => name);
+  const given = nodes.join(", ");
   const serving = members.map((m) => m.node ?? (m.name || `member ${m.id}`)).join(", ");
+  const checked = Object.values(earlier?.nodes ?? {}).filter(({ node }) =>
+    members.every((member) => member.node !== node)
+  );
+  const hasNeverJoined = checked.length > 0 &&
+    checked.every(({ view, data, latch }) =>
+      latch === "none" && (view?.neverJoined || data.state === "blank" || data.state === "empty")
+    );
+  const toAudit = advise({ again: true, with: `--from ${servingHost} instead` });
+  const evidence =
+    `the member list, settings or identity records on ${given} lead to ${serving}, where a cluster serves that has no member on ${given}`;
   return {
     kind: "stop",
     comesFirst: true,
-    evidence:
-      `the member list, settings or identity records on ${given} lead to ${serving}, where a cluster serves that has no member on ${given}`,
-    unblock: advise(
+    nodes,
+    evidence: hasNeverJoined
+      ? `${evidence}. The join of ${given} is unfinished: its data has never been in a quorum`
+      : evidence,
+    unblock: hasNeverJoined ? advise({ to: "see the cluster itself", do: toAudit }) : advise(
       { check: `with the service's own client whether the cluster on ${serving} has your data` },
-      { if: "so", choose: "one of its hosts as --from" },
-      { if: "it was started by mistake and no client needs it", stop: "the service", on: serving },
-      "and",
-      { again: true },
+      { if: "so", do: toAudit },
+      { note: `the member on ${given} was removed, or has not finished its join` },
+      { if: "not", decide: "which of the two clusters to keep" },
     ),
   };
 }

@@ -7,6 +7,7 @@ import { assessUnmanaged } from "../../classify/assessment/before_adoption.ts";
 import type { Checked } from "../../engine/decision/read_only_check.ts";
 import type { Refused } from "../../features/adopt/adopt.ts";
 import type { UnmanagedCluster } from "../../features/adopt/report.ts";
+import { memberOn } from "../../model/facts/observation.ts";
 import type { ServicePlan } from "../../model/runs/plan.ts";
 import { nodesOf } from "../../model/problems/problem.ts";
 import type { Composition } from "../compose.ts";
@@ -27,9 +28,9 @@ export async function examineUnmanaged(
   }));
   // While the quorum is held, the problems select the nodes, because a node with a broken set-up may match no member.
   const named = assessUnmanaged(obstacles, input, missed).problems.flatMap(nodesOf);
-  const isHealthy = seen.state === "held" && seen.members.every(({ health }) => health === "healthy");
+  const isOut = (node: string): boolean => named.includes(node) && memberOn(seen, node)?.health !== "healthy";
   const nodes = run.target.desired.filter(({ name }) =>
-    !isHealthy && seen.nodes[name]?.reached && (seen.state !== "held" || named.includes(name))
+    seen.nodes[name]?.reached && (seen.state !== "held" || isOut(name))
   );
   const { diagnoses, unmet } = await examine(run, {
     depth: "causes",

@@ -3,6 +3,9 @@
  * faked.
  */
 import assert from "node:assert/strict";
+import { assess } from "../../../../src/classify/assessment/assess.ts";
+import type { Assessment } from "../../../../src/model/problems/assessment.ts";
+import type { Contradiction } from "../../../../src/model/problems/contradiction.ts";
 import { etcd } from "../../../../plugins/etcd/mod.ts";
 import { zookeeper } from "../../../../plugins/zookeeper/mod.ts";
 import { adopt, type Adopting, type From, type Refused } from "../../../../src/features/adopt/adopt.ts";
@@ -17,7 +20,7 @@ import { assessUnmanaged } from "../../../../src/classify/assessment/before_adop
 import { unmanagedScreen } from "../../../../src/features/adopt/report.ts";
 import { ink } from "../../../../src/report/lines.ts";
 import { unreached } from "../../../../src/node/parse.ts";
-import { cluster, target } from "../../../unit/core_samples.ts";
+import { cluster, input, target } from "../../../unit/core_samples.ts";
 import { n1, view } from "../../../unit/node/host.ts";
 import type { SshTarget } from "../../../../src/ssh/config/settings.ts";
 
@@ -524,7 +527,48 @@ Deno.test("a peer that serves a cluster of its own is not taken for the cluster 
     end.remarks[0]?.evidence ?? "",
     /lead to n2, where a cluster serves that has no member on n1$/,
   );
-  assert.match(end.remarks[0]?.unblock ?? "", /by mistake .* stop the service on n2/);
+  assert.match(
+    end.remarks[0]?.unblock ?? "",
+    /whether the cluster on n2 has your data.* which of the two clusters/,
+  );
+});
+
+// https://github.com/ceph/ceph/pull/43744
+Deno.test("from a host whose join is unfinished, the advice leads to the cluster, and stops nothing", async () => {
+  const probing = view({ local: "no", neverJoined: true, members: [member(1), member(2)] });
+  const joiner = { ...absent, reached: true, latch: "none", view: probing } as const;
+  const plan = (text: string) =>
+    planned(
+      text.includes("10.0.0.12")
+        ? { members: [member(2, { node: "n2" })] }
+        : { members: [], nodes: { n1: joiner }, state: "lost" },
+    );
+  const { end: { remarks: [remark] } } = await adopting({ hosts: three, plan }, "n1");
+  assert.match(remark?.evidence ?? "", /The join of n1 is unfinished/);
+  assert.equal(
+    remark?.unblock,
+    "to see the cluster itself, run the command again with --from 10.0.0.12 instead",
+  );
+});
+
+// https://github.com/etcd-io/etcd/issues/4789
+Deno.test("no config is generated from a fact that another one contradicts", async () => {
+  const kindWith = async (about: Contradiction["reason"]["about"]) => {
+    const problem: Contradiction = {
+      rule: "node",
+      evidence: "two facts",
+      unblock: "decide",
+      reason: { kind: "contradiction", about, nodes: ["n3"] },
+    };
+    const assessment: Assessment = { ...assess(healthy), problems: [problem] };
+    const { end } = await adopting({ hosts: three, plan: () => ({ ...planned({}), assessment }) }, "n1");
+    return end.kind === "config" ? end.kind : end.remarks.map(({ evidence }) => evidence).join();
+  };
+  const healthy = input(target("n1"), cluster(target("n1"), "n1"));
+  const found = await Promise.all(
+    (["process", "ports", "majority", "ids", "versions"] as const).map(kindWith),
+  );
+  assert.deepEqual(found, ["two facts", "two facts", "two facts", "config", "config"]);
 });
 
 Deno.test("hosts with the same obstacle get one problem", async () => {

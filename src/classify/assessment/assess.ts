@@ -46,6 +46,7 @@ import { settingWarnings } from "../../rules/reports/member_settings.ts";
 import { spanText } from "../../model/problems/protection.ts";
 import { startsNewCluster } from "../../model/advice/way.ts";
 import { type FailedRuns, historyOf, type lastRefusalsIn } from "./failed_runs.ts";
+import { withContradictions } from "../picture/contradictions.ts";
 import { decide } from "../decide.ts";
 
 export { judgeAdvice as assessAdvice };
@@ -106,8 +107,15 @@ export function assessVerdict(input: Input, checked: Verdict, background: Examin
   const tested = testedCauses(input, ranked[0], background.unmet ?? []);
   // Prefer the cures that the plugin knows, because they are more specific. For example, a loopback address in a Ceph
   // monitor's map also shows up as a closed port.
+<<<<<<< ours
   const causes = [...known, ...tested];
   const assessment = {
+=======
+  const hasKnownCure = known.some(({ unblock }) => unblock !== undefined);
+  // Without a cure, the plugin's finding is only a guess.
+  const causes = hasKnownCure || tested.length === 0 ? [...known, ...tested] : tested;
+  const assessment = withContradictions(input, {
+>>>>>>> theirs
     availability: availabilityOf(input),
     verdict: checked.kind === "steady" ? checked : verdict,
     problems: ranked,
@@ -117,7 +125,7 @@ export function assessVerdict(input: Input, checked: Verdict, background: Examin
     outage: outageOf(seen, checked),
     standing: [...decisions, ...standingProblems(input), ...obstacles],
     lastFailure: remembered ?? failure,
-  };
+  });
   return { ...assessment, severity: severityOf({ ...assessment, verdict }, decisions) };
 }
 

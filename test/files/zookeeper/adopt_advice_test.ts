@@ -151,18 +151,16 @@ function failed(id: number, myid: string, more: Readonly<Record<string, string>>
 }
 
 // https://github.com/ansible-middleware/amq_streams/issues/100 and https://github.com/peelframework/peel/issues/63
-Deno.test("a server with a wrong or missing myid is given the id of its line, and no other advice", () => {
-  for (const myid of ["0\n", ""]) {
-    const advice = said(...[1, 2, 3].map((id) => failed(id, myid && id + myid)));
-    assert.deepEqual(
-      [...advice.matchAll(
-        /^stop: (.*?): .*\nwrite (\d) into \/srv\/zk\/myid.*\. Then start ZooKeeper there\n/gm,
-      )]
-        .map(([, name, id]) => `${name} ${id}`),
-      ["n1 1", "n2 2", "n3 3"],
-    );
-    assert.doesNotMatch(advice, /no port|one at a time/);
-  }
+Deno.test("a server without a myid is given the id of its line, and no other advice", () => {
+  const advice = said(...[1, 2, 3].map((id) => failed(id, "")));
+  assert.deepEqual(
+    [...advice.matchAll(
+      /^stop: (.*?): .*\nwrite (\d) into \/srv\/zk\/myid.*\. Then start ZooKeeper there\n/gm,
+    )]
+      .map(([, name, id]) => `${name} ${id}`),
+    ["n1 1", "n2 2", "n3 3"],
+  );
+  assert.doesNotMatch(advice, /no port|one at a time/);
   for (const wiped of [failed(2, ""), failed(2, "", { epochs: "0 0\n" })]) {
     assert.match(
       said(failed(1, "1\n", { epochs: "3 3\n" }), wiped),
@@ -172,12 +170,18 @@ Deno.test("a server with a wrong or missing myid is given the id of its line, an
 });
 
 // https://github.com/31z4/zookeeper-docker/issues/115
-Deno.test("without a quorum, a stopped server with another server's id is given the id of its line", () => {
-  assert.match(
-    said(host(1, { session: "" }), failed(2, "1\n"), failed(3, "1\n")),
-    /^stop: n2: .* has the id 1, .*\nwrite 2 into .*\nstop: n3: .*\nwrite 3 into .*\n$/,
-  );
-  assert.doesNotMatch(said(host(1), failed(2, "1\n"), host(3)), /has the id 1/, "the node check reports it");
+Deno.test("nothing is derived from a myid that differs from the host's line", () => {
+  const withIds = (...ids: readonly string[]) =>
+    adoptZooKeeper.read([host(1, { session: "" }), ...ids.map((id, at) => failed(at + 2, id))], {});
+  const right = withIds("2\n", "3\n");
+  assert.deepEqual(right.addresses, ["n1", "n2", "n3"]);
+  assert.deepEqual([withIds("1\n", "1\n"), withIds("20\n", "2\n")], [right, right]);
+});
+
+Deno.test("a server that serves is not adopted with a list that has renumbered it", () => {
+  const { asks, ...rest } = host(2);
+  const renumbered = { ...rest, asks: { ...asks, "here.7": answered("3\n") } };
+  assert.match(said(renumbered), /^stop: n2: it serves, .* myid has the id 2, .* server\.3\n/);
 });
 
 // https://github.com/sleighzy/ansible-zookeeper/issues/26

@@ -59,13 +59,13 @@ Deno.test("no check opens a session at a standalone server", async () => {
 
 const down = { ...stopped, list: listOf(1, 2, 3), epochs: answered("1 1\n"), latch: latchOf(2) };
 
+const statedIds = (asks: Asks) => readZooKeeper(asks, options, nodes, n2).statedIds?.map(({ id }) => id);
+
 // https://github.com/31z4/zookeeper-docker/issues/115
-Deno.test("a myid that differs from the latch and the list is to be written again", () => {
+Deno.test("the check states the id of myid and that of the host's line, and advises neither", () => {
   const list = answered("server.1=a:2888:3888\nserver.2=0.0.0.0:2888:3888\nserver.3=c:2888:3888\n");
-  assert.match(
-    causes({ ...down, list, myid: answered("1\n") }),
-    new RegExp(`has the id 1, .* server\\.2 => unless the data is a copy .*, write 2 into ${MYID}`),
-  );
+  const wrong = { ...down, list, myid: answered("1\n") };
+  assert.deepEqual([statedIds(wrong), causes(wrong)], [["1", "2"], ""]);
   assert.equal(causes({ ...down, myid: answered("2\n") }), "");
   assert.equal(causes({ ...down, myid: answered("2\n"), latch: latchOf(9) }), "", "a recovery gives new ids");
 });
@@ -85,10 +85,9 @@ Deno.test("a missing myid is read from the list, but only for the data of a memb
 });
 
 // https://github.com/bitnami/bitnami-docker-zookeeper/issues/35
-Deno.test("a list that differs from the latch and myid is to be changed back", () => {
+Deno.test("a key that is used twice in the list states no id", () => {
   const own = { ...down, myid: answered("4\n"), latch: latchOf(4) };
-  assert.match(causes(own), /=> the id in myid is right: set server\.4 instead of server\.2 /);
-  assert.equal(causes({ ...own, list: listOf(1, 1) }), "", "a key that is used twice gives no id");
+  assert.deepEqual([statedIds(own), statedIds({ ...own, list: listOf(1, 1) })], [["4", "2"], []]);
 });
 
 // https://servicesunavailable.wordpress.com/2014/11/ and http://efod.se/zookeeper-initlimit/

@@ -1,5 +1,5 @@
 /**
- * Compares a server's id in `myid` with the host's line in the list of servers, and with its latch.
+ * Compares a server's id in `myid` with its line in the list of servers, and with its latch.
  *
  * Quorate never repairs `myid`, because only that file distinguishes this server's data from a copy of another
  * server's.
@@ -43,7 +43,7 @@ export function statedIds(
   const listed = node && listedId(asks, options, node);
   return found === undefined || listed === undefined || isStandalone(asks) ? [] : [
     { of: "member", id: found, place: `${options.dataDir}/myid`, kind: "setting" },
-    { of: "member", id: listed, place: "its line in the list of servers", kind: "list" },
+    { of: "member", id: listed, place: "the host's line in the list of servers", kind: "list" },
   ];
 }
 
@@ -78,7 +78,7 @@ export function idNotices(
     const risk = !hasSynchronized(outputOf(asks.epochs)) && MAY_OUTVOTE;
     return [{
       code: "identity",
-      certainty: "probable",
+      certainty: "proven",
       text,
       cure: advise({ unless, do: cure }, "then", restart, risk),
       ...restart !== false && { effect: { does: "restarts" } },

@@ -107,15 +107,8 @@ export function assessVerdict(input: Input, checked: Verdict, background: Examin
   const tested = testedCauses(input, ranked[0], background.unmet ?? []);
   // Prefer the cures that the plugin knows, because they are more specific. For example, a loopback address in a Ceph
   // monitor's map also shows up as a closed port.
-<<<<<<< ours
   const causes = [...known, ...tested];
-  const assessment = {
-=======
-  const hasKnownCure = known.some(({ unblock }) => unblock !== undefined);
-  // Without a cure, the plugin's finding is only a guess.
-  const causes = hasKnownCure || tested.length === 0 ? [...known, ...tested] : tested;
   const assessment = withContradictions(input, {
->>>>>>> theirs
     availability: availabilityOf(input),
     verdict: checked.kind === "steady" ? checked : verdict,
     problems: ranked,

@@ -13,6 +13,7 @@ import type { NodeFacts } from "../../model/facts/node.ts";
 import { memberOn, type Observation } from "../../model/facts/observation.ts";
 import {
   type AdvisedProblem,
+  type Cause,
   type FailedTest,
   nodesOf,
   type Problem,
@@ -101,7 +102,7 @@ const causesOf = (
   input: Input,
   down: readonly Problem[],
   unmet: readonly FailedTest[],
-): readonly AdvisedProblem[] =>
+): readonly Cause[] =>
   [...knownCauses(input, down).causes ?? [], ...unmet].map((cause) => assessAdvice(input, cause));
 
 const STATES = {

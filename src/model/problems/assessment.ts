@@ -5,7 +5,7 @@
  */
 import type { Verdict } from "../runs/change.ts";
 import type { Notice } from "../facts/node.ts";
-import type { AdvisedProblem, Problem } from "./problem.ts";
+import type { Cause, Problem } from "./problem.ts";
 import type { Refusal } from "./refusal.ts";
 import type { Way } from "../advice/way.ts";
 
@@ -23,8 +23,8 @@ export interface Assessment {
   readonly verdict: Verdict;
   /** What is wrong now, the most urgent first. It includes what the pending change will repair. */
   readonly problems: readonly Problem[];
-  /** Why members do not serve, as far as a test or the plugin has found out. Omitted if no cause is known. */
-  readonly causes?: readonly AdvisedProblem[];
+  /** The failed tests that explain the first problem. Omitted if there are none. */
+  readonly causes?: readonly Cause[];
   /** What could go wrong later, or deserves attention. */
   readonly warnings: readonly Warning[];
   /**

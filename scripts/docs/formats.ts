@@ -10,13 +10,15 @@ export const alertKinds: Readonly<Record<MessageKind, string>> = {
   change: "Quorate has completed a repair or another change.",
   failure: "A step or a hook has failed. The first failure is sent, although Quorate never stops trying.",
   refusal: "An operator is needed, as for an unreachable host, a blocked change or a failed backup.",
-  quorumLost: "The quorum is lost, or unknown.",
+  quorumLost:
+    "The quorum is lost, or unknown, as when no host answers. A receiver without this kind gets an unknown quorum as a `refusal`.",
   recovery: "A problem has ended. This is unrelated to the command `recover`.",
 };
 
 export const alertFields: Readonly<Record<keyof Message, string>> = {
   schemaVersion: "Always 1.",
   kind: "One of the kinds above, or `test`.",
+  severity: "`critical` if clients are affected, and otherwise absent.",
   service: "The service's name.",
   services: "The names of all services, if the alert is about several.",
   clusterKey: "The key of a cluster copy, or of another cluster with the same service name.",
@@ -36,7 +38,7 @@ export const alertFields: Readonly<Record<keyof Message, string>> = {
   failure: "The step that has failed, with its `cause`.",
   diagnoses: "The first findings about each unhealthy member.",
   outage: "`since` and `until` of a lost quorum, in the first alert after its return.",
-  remaining: "The fingerprints of the problems that remain after the quorum has returned.",
+  remaining: "The fingerprints of the problems that remain after clients get service again.",
   protection: "The protection's name, if the alert is only about that.",
   config: "The config file, if the alert is about one that does not load.",
 };

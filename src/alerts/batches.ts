@@ -32,13 +32,14 @@ export const waitsForOthers = (alerts: readonly Alert[]): boolean =>
   alerts.some(isManagerProblem) || (alerts.length > 0 && alerts.every(isCommon));
 
 function batchKey({ alert, receivers, clusterKey }: Delivery): string | Alert {
-  const { channel, message: { kind, protection, changes } } = alert;
+  const { channel, message: { kind, protection, changes, remaining } } = alert;
   const receiver = receiverNamed(receivers, channel);
   if (receiver === undefined) return alert;
   const goesToPager = isPager(receiver.format);
-  // Do not merge the alert if it reports changes, which belong to one service, or if it goes to a pager, which keeps a
+  // Do not merge the alert if it reports changes or other problems, which belong to one service, or if it goes to a pager, which keeps a
   // state for each service.
-  if (!isCommon(alert) || changes.length > 0 || goesToPager || clusterKey !== undefined) return alert;
+  const isOfService = changes.length > 0 || remaining !== undefined;
+  if (!isCommon(alert) || isOfService || goesToPager || clusterKey !== undefined) return alert;
   return JSON.stringify([channel, destinationOf(receiver), kind, protection]);
 }
 

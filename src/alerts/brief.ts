@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { summaryOf } from "../model/problems/diagnosis.ts";
+import type { DiagnosisFinding } from "../model/problems/diagnosis.ts";
 import type { Assessed } from "../model/runs/event.ts";
 import { errorOf } from "../model/runs/failure.ts";
 import { nodesOf, type Problem } from "../model/problems/problem.ts";
@@ -20,6 +20,8 @@ import { failureHeadline, inOneLine, stateSentences, titlesOf } from "./sentence
 /** The limit for the state and the brief together. */
 const MOST_WORDS = 56;
 
+const OWN_NETWORK = "The cause may be the management node's own network.";
+
 interface Trouble {
   /** The ways to say what is wrong, the most informative first. Each is enough to understand `action`. */
   readonly wordings: readonly string[];
@@ -30,7 +32,7 @@ interface Trouble {
   readonly others: readonly Refusal[];
 }
 
-/** The best text that fits. If the action does not fit, the text refers to the command that shows it. */
+/** The best text that fits. If the action does not fit beside the cause, the text refers to the command that shows it. */
 function briefOf(
   summary: RunSummary,
   trouble: Trouble,
@@ -78,8 +80,13 @@ export function failureBrief(summary: RunSummary, refusals: readonly Refusal[], 
   const error = failure === undefined ? end?.why : errorOf(failure) ?? failure.what;
   // The output of a failed start has several lines of the log, of which the diagnosis has chosen one.
   const logged = summary.diagnoses?.find(({ node }) => node === failure?.on)?.lead?.error;
-  const wordings = [error, logged].flatMap((text) => text === undefined ? [] : `${headline}: ${text}.`);
-  // Keep an error even if it is too long, because nothing else says what is wrong.
+  const errors = [error, logged].flatMap((text) => text === undefined ? [] : `${headline}: ${text}.`);
+  // An error often shows only the symptom, such as a file that cannot be opened. A finding shows what has changed.
+  const finding = findingText(summary, failure && [failure.on], "differs");
+  const wordings = finding === undefined
+    ? errors
+    : [...errors, `${headline}.`].map((what) => `${what} ${finding}`);
+  // Keep the cause even if it is too long, because nothing else says what is wrong.
   const [shortest = `${headline}.`] = wordings.toSorted((one, other) => one.length - other.length);
   const action = failure && sentence(inOneLine(failure.next));
   return briefOf(summary, { wordings, headline: shortest, action, others: refusals }, done, `journal ${run}`);
@@ -92,9 +99,9 @@ export function failureBrief(summary: RunSummary, refusals: readonly Refusal[], 
 export function refusalBrief(
   summary: RunSummary,
   refusals: readonly Refusal[],
-  isLost: boolean,
   news?: Problem,
 ): string {
+  const isLost = summary.end?.outcome === "quorumLost";
   const assessed = summary.refusals.length > 0 ? summary.assessed : undefined;
   const first = assessed?.assessment.problems[0];
   // A problem of a protection has an incident of its own.
@@ -110,17 +117,15 @@ export function refusalBrief(
   const lost = isInState ? "" : "The quorum is lost.";
   const headline = isLost ? lost : named && sentence(named);
   const evidence = screen?.problem ?? (lead && sentence(lead.evidence));
-  const cause = screen?.cause ?? findingText(summary, lead);
+  const isSilent = lead?.reason?.kind === "reachesNobody";
+  const cause = isSilent ? OWN_NETWORK : screen?.cause ?? findingText(summary, lead && nodesOf(lead));
   // Advice often refers to its evidence. That for a lost quorum names its nodes, and is too urgent to leave out.
-  const wordings = [
-    cause && evidence && `${evidence} ${cause}`,
-    screen?.cause,
-    evidence,
-    isLost ? headline : undefined,
-  ];
+  const wordings = cause === undefined
+    ? [evidence, isLost ? headline : undefined]
+    : [evidence, isLost || isSilent ? headline : undefined].map((what) => what && `${what} ${cause}`);
   return briefOf(summary, {
-    wordings: wordings.filter((text) => text !== undefined),
-    headline: headline ?? "A change is blocked.",
+    wordings: [...wordings, isSilent ? undefined : screen?.cause].filter((text) => text !== undefined),
+    headline: `${headline ?? "A change is blocked."}${cause === undefined ? "" : ` ${cause}`}`.trim(),
     // The screen's advice for an approval also says how to make it permanent.
     action: lead?.reason?.kind === "notAllowed"
       ? adviceOf(summary, lead)
@@ -168,11 +173,17 @@ function adviceOf({ done }: RunSummary, problem: Problem | undefined): string | 
   );
 }
 
-/** The first finding of the diagnosis of the problem's node. */
-function findingText({ diagnoses = [] }: RunSummary, problem: Problem | undefined): string | undefined {
-  const diagnosis = diagnoses.find(({ node }) => problem !== undefined && nodesOf(problem).includes(node));
-  const [finding] = diagnosis === undefined ? [] : summaryOf(diagnosis);
-  return finding && `On ${diagnosis?.node}: ${finding}.`;
+/** The first finding of the diagnosis of one of these nodes. */
+function findingText(
+  { diagnoses = [] }: RunSummary,
+  nodes: readonly string[] = [],
+  kind?: DiagnosisFinding["kind"],
+): string | undefined {
+  const diagnosis = diagnoses.find(({ node }) => nodes.includes(node));
+  const [finding] = diagnosis?.findings ?? [];
+  return finding && (kind ?? finding.kind) === finding.kind
+    ? `On ${diagnosis?.node}: ${finding.text}.`
+    : undefined;
 }
 
 /** The first problem of `status`, its tested cause, and the next action with its condition and its cost. */

@@ -5,7 +5,7 @@
  */
 import { type Receiver, receiversOf } from "../config/receivers.ts";
 import type { AlertedRun } from "./due_alerts.ts";
-import { ageOf, ifOpen, SERVICE } from "./incident.ts";
+import { ageOf, ifOpen, kindFor, SERVICE } from "./incident.ts";
 import { problemsOf } from "./problems.ts";
 import type { RunSummary } from "./run_summary.ts";
 import type { SentRecord } from "./sent_format.ts";
@@ -16,8 +16,8 @@ export function whyWithheld(record: SentRecord, run: AlertedRun): string | undef
   const { service, end } = summary;
   // A receiver of changes alone does not report trouble, however well it works.
   const all = receiversOf(receivers);
-  const kind = end?.outcome === "quorumLost" ? "quorumLost" : problemsOf(summary)[0]?.kind;
-  const subscribed = all.filter(({ on }) => kind === undefined ? on.some(isTrouble) : on.includes(kind));
+  const [worst] = problemsOf(summary);
+  const subscribed = all.filter(({ on }) => worst === undefined ? on.some(isTrouble) : kindFor(on, worst));
   if (haveFailed(subscribed, record, run) || haveFailed(all, record, run)) {
     return `the alerts of ${service} reach nobody`;
   }

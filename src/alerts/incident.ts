@@ -52,8 +52,8 @@ export interface Alert {
   readonly message: Message;
   /** The keys of all problems that this alert reports. */
   readonly reports: readonly string[];
-  /** The key of a problem that this alert resolves while the incident continues. */
-  readonly resolves?: string;
+  /** The keys of the problems that this alert resolves before the incident is over. */
+  readonly resolves?: readonly string[];
 }
 
 /** The alerts that are due, and the incident before they are sent. */
@@ -77,9 +77,11 @@ export const audienceOf = (alerts: Receivers | undefined): Audience => ({
 export const channelsToRemind = (alerts: Receivers | undefined): readonly AlertChannel[] =>
   receiversOf(alerts).filter(({ format }) => format === "alertmanager").map(({ name }) => name);
 
-/** Whether a receiver's `on` asks for this problem. An unknown quorum may be a lost one, so `quorumLost` includes it. */
-export const isSubscribed = (on: readonly MessageKind[], { kind, reason }: TrackedProblem): boolean =>
-  on.includes(kind) || (reason?.kind === "quorumUnknown" && on.includes("quorumLost"));
+/** The kind of alert that a receiver gets for this problem. Undefined if its `on` does not ask for the problem. */
+export const kindFor = (
+  on: readonly MessageKind[],
+  { kind, otherKind }: TrackedProblem,
+): MessageKind | undefined => [kind, otherKind].find((one) => one !== undefined && on.includes(one));
 
 /**
  * A problem that returns after being gone this long is reported again, although the incident continues. Otherwise a
@@ -166,7 +168,7 @@ export function raise(
 ): Transition {
   const alerts = channels.flatMap((channel) => {
     const news = due(channel).find((problem) =>
-      isSubscribed(on(channel), problem) && !wasSent(incident, problem.key, channel)
+      kindFor(on(channel), problem) !== undefined && !wasSent(incident, problem.key, channel)
     );
     return news === undefined ? [] : [alertOf(channel, news)];
   });
@@ -217,13 +219,21 @@ export function afterDelivery(
   if (incident === undefined) return undefined;
   const arrived = alerts.filter((alert) => delivered.has(alert));
   const sent = { ...incident.sent };
-  for (const { channel, resolves, reports } of arrived) {
-    if (resolves !== undefined) sent[resolves] = (sent[resolves] ?? []).filter((c) => c !== channel);
+  for (const { channel, resolves = [], reports } of arrived) {
+    for (const key of resolves) {
+      sent[key] = (sent[key] ?? []).filter((c) => c !== channel);
+      if (sent[key].length === 0) delete sent[key];
+    }
     for (const key of reports) sent[key] = union(sent[key] ?? [], [channel]);
   }
   if (incident.ended === undefined) {
     const reporting = arrived.filter(({ reports }) => reports.length > 0);
-    const notified = union(incident.notified, reporting.map(({ channel }) => channel));
+    const isDone = (channel: AlertChannel): boolean =>
+      arrived.some((one) => one.channel === channel && one.resolves && one.message.remaining === undefined);
+    const notified = union(
+      incident.notified.filter((c) => !isDone(c)),
+      reporting.map(({ channel }) => channel),
+    );
     const last = reporting.at(-1)?.message.fingerprint;
     return { ...incident, sent, notified, ...last !== undefined && { last } };
   }

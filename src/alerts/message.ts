@@ -29,6 +29,8 @@ export interface Message {
   readonly schemaVersion: 1;
   /** `test`: an operator requested it, and nothing has happened. */
   readonly kind: MessageKind | "test";
+  /** Only if clients are affected: the quorum is lost or unknown, or the service refuses writes. */
+  readonly severity?: "critical";
   readonly service: string;
   /** Only if the alert is about several services: their names, beginning with `service`. */
   readonly services?: readonly string[];
@@ -62,7 +64,7 @@ export interface Message {
   readonly failure?: Failure;
   /** The first findings about each member that is not healthy. Only in an alert about a problem. */
   readonly diagnoses?: readonly Diagnosis[];
-  /** Only in a `recovery` that reports a returned quorum while the incident continues: the fingerprints of open problems. */
+  /** Only in a `recovery` that ends a critical alert while the incident continues: the fingerprints of open problems. */
   readonly remaining?: readonly string[];
   /** In the first alert after a lost quorum has returned: when Quorate noticed the loss, and its end. */
   readonly outage?: QuorumLoss;
@@ -72,7 +74,7 @@ export interface Message {
   readonly config?: string;
 }
 
-type About = Pick<Message, "host" | "fingerprint" | "since" | "remaining">;
+type About = Pick<Message, "host" | "fingerprint" | "since" | "remaining" | "severity">;
 
 /**
  * Builds a message of this kind about a run that has ended. `standing` lists the problems that did not decide how the
@@ -202,7 +204,7 @@ function contentOf(
     case "failure":
       return { opening: [], brief: failureBrief(summary, refusals) };
     default:
-      return { opening: [], brief: refusalBrief(summary, refusals, kind === "quorumLost", news) };
+      return { opening: [], brief: refusalBrief(summary, refusals, news) };
   }
 }
 

@@ -10,6 +10,8 @@ import type { Outcome } from "../model/runs/event.ts";
 import type { BackupStatus } from "../model/policy/backup_policy.ts";
 import { matchesConfig, type RunSummary } from "./run_summary.ts";
 import { preconditionsOf } from "../model/problems/refusal.ts";
+import { URGENCIES, urgencyOfProblem } from "../model/problems/urgency.ts";
+import { urgencyOfRun } from "./problems.ts";
 
 /** The metric families, each with its type and its help text, in the order of the file. */
 export const metricFamilies = {
@@ -27,6 +29,10 @@ export const metricFamilies = {
   quorate_run_outcome: [
     "gauge",
     "The outcome of the latest run: 1 for the outcome that occurred, 0 for all others.",
+  ],
+  quorate_urgency: [
+    "gauge",
+    "How urgent the state is after the latest run: 1 for the urgency that applies, 0 for all others.",
   ],
   quorate_runs_total: ["counter", "Runs by how they ended."],
   quorate_changes_total: ["counter", "Changes that were completed."],
@@ -50,7 +56,10 @@ export const metricFamilies = {
   quorate_writes_refused: ["gauge", "1 while the service itself refuses every write."],
   quorate_unstable: ["gauge", "1 while the service has had too many elections, or a member too many exits."],
   quorate_node_manageable: ["gauge", "Whether Quorate could manage the node at the last check."],
-  quorate_refused: ["gauge", "1 for each safety rule that refused a change in the latest run."],
+  quorate_refused: [
+    "gauge",
+    "1 for each safety rule that refused a change in the latest run, unless no operator is needed.",
+  ],
   quorate_certificate_expiry_timestamp_seconds: [
     "gauge",
     "When a member's certificate, or its CA, expires; absent while its node cannot be read.",
@@ -150,8 +159,6 @@ function addRun(samples: Map<string, number>, own: readonly string[], summary: R
   const { service, end, seen, refusals, time } = summary;
   addCheck(samples, own, summary);
   if (end === undefined) return;
-  // Keep the old refusals if the run yielded before its check, because it does not know whether they still apply.
-  if (end.outcome !== "yielded" || seen !== undefined) clear(samples, own, ["quorate_refused"]);
   const set = (family: Family, value: number, labels: Labels = {}): void => {
     samples.set(keyOf(family, { service, ...labels }), value);
   };
@@ -184,11 +191,14 @@ function addRun(samples: Map<string, number>, own: readonly string[], summary: R
       set("quorate_protection_broken", state === "broken" ? 1 : 0, { protection });
     }
   }
-  // Do not count a wait as a refusal: the pause before the next try of a change, or the wait for a spare.
-  for (const { rule, reason, actionable } of refusals) {
-    const isWait = reason?.kind === "triedJustNow" ||
-      ((reason?.kind === "memberSilent" || reason?.kind === "unreachable") && actionable === false);
-    if (!isWait) set("quorate_refused", 1, { rule });
+  // A run that has yielded before its check does not know whether the old problems still apply.
+  if (end.outcome === "yielded" && seen === undefined) return;
+  const found = urgencyOfRun(summary);
+  for (const urgency of URGENCIES) set("quorate_urgency", urgency === found ? 1 : 0, { urgency });
+  clear(samples, own, ["quorate_refused"]);
+  // A failed change counts in `quorate_runs_total`.
+  for (const refusal of refusals.filter(({ reason }) => reason?.kind !== "triedJustNow")) {
+    if (urgencyOfProblem(refusal) !== "automatic") set("quorate_refused", 1, { rule: refusal.rule });
   }
 }
 

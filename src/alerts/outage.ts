@@ -16,7 +16,8 @@ export interface RecordedOutage extends QuorumLoss {
 /** Adds the start time of an outage that an earlier run has found to this run's summary. */
 export function withOutage(summary: RunSummary, recorded: RecordedOutage | undefined): RunSummary {
   const { outage, heldSince } = summary;
-  if (recorded === undefined || (recorded.until !== undefined && outage !== undefined)) return summary;
+  const isNew = recorded?.until !== undefined && outage !== undefined && outage.since > recorded.until;
+  if (recorded === undefined || isNew) return summary;
   const until = recorded.until ?? (outage === undefined ? heldSince : outage.until);
   return { ...summary, outage: { since: recorded.since, ...until !== undefined && { until } } };
 }
@@ -55,7 +56,7 @@ export function withProvisional(
 
 /**
  * The outage to record after the service's `alerts` were sent. An outage that has ended is kept until all those alerts
- * have arrived.
+ * have arrived, and the run has ended. Otherwise the run's last alert would report only the part that the run has seen.
  */
 export function outageAfter(
   { outage, end }: RunSummary,
@@ -64,7 +65,9 @@ export function outageAfter(
   delivered: ReadonlySet<Alert>,
 ): RecordedOutage | undefined {
   const sent = alerts.filter((alert) => delivered.has(alert));
-  if (outage?.until !== undefined) return sent.length === alerts.length ? undefined : outage;
+  if (outage?.until !== undefined) {
+    return sent.length === alerts.length && !end?.isInterim ? undefined : outage;
+  }
   const channels = sent.filter(({ message }) => message.kind === "quorumLost").map(({ channel }) => channel);
   const before = recorded?.provisional ?? [];
   const provisional = end?.isInterim ? [...before, ...channels] : before.filter((c) => !channels.includes(c));

@@ -8,9 +8,18 @@
  */
 import { lasting } from "../report/format.ts";
 import { createHash } from "node:crypto";
-import { hasUntrustedHostKey, isUrgent, nodesOf, type Problem } from "../model/problems/problem.ts";
+import { hasUntrustedHostKey, nodesOf, type Problem } from "../model/problems/problem.ts";
 import { isAboutCutOff } from "../model/policy/cut_off_config.ts";
-import { isRefusal, keyOf, needsOperator, type Refusal } from "../model/problems/refusal.ts";
+import { isRefusal, keyOf, type Refusal } from "../model/problems/refusal.ts";
+import type { ReasonKind } from "../model/problems/reason.ts";
+import {
+  mostUrgent,
+  presentProblems,
+  type Urgency,
+  urgencyOf,
+  urgencyOfProblem,
+} from "../model/problems/urgency.ts";
+import { refusalsOf } from "../model/runs/change.ts";
 import { failedByHook, type RunSummary } from "./run_summary.ts";
 import { isUpgradePause } from "../report/headline.ts";
 
@@ -18,9 +27,13 @@ import { isUpgradePause } from "../report/headline.ts";
 export type TrackedProblem = Problem & {
   /** The kind of alert that the problem sends. */
   readonly kind: "quorumLost" | "failure" | "refusal";
+  /** The kind for a receiver that does not take `kind`. */
+  readonly otherKind?: "refusal";
   /** Identifies the problem within its incident, for as long as it lasts. */
   readonly key: string;
-  /** The problem often clears without an operator, so its alert waits for `policy.alertAfter`. */
+  /** Clients are affected. */
+  readonly isCritical?: boolean;
+  /** The problem often clears without an operator, so its alert waits. */
   readonly mayPass: boolean;
 };
 
@@ -29,76 +42,113 @@ const QUORUM = "quorum";
 /** The fingerprint of a lost quorum of this service. */
 export const quorumFingerprint = (service: string): string => hashOf([service, QUORUM]);
 
-/** The problems that need an operator, the worst first. */
+/** All fingerprints that a critical problem can have. So a later run knows which of the sent alerts were critical. */
+export const criticalFingerprints = (service: string): readonly string[] =>
+  [QUORUM, "reachesNobody", "refusesWrites", "noService"].map((about) => hashOf([service, about]));
+
+/** A second check rules out a short fault of the management node's network. */
+const CONFIRM_MS = 20_000;
+
+/** How long a problem must last before its alert is due. */
+export function delayOf({ mayPass, isCritical }: TrackedProblem, alertAfterMs: number): number {
+  if (!mayPass) return 0;
+  return isCritical ? Math.min(CONFIRM_MS, alertAfterMs) : alertAfterMs;
+}
+
+/** The problems that need an operator or affect clients, the worst first. */
 export function problemsOf(summary: RunSummary): readonly TrackedProblem[] {
-  if (summary.end === undefined) return [];
-  const decisive = decisiveProblems(summary);
-  const standing = (summary.seen?.troubles ?? []).map((refusal) => {
-    return tracked(summary.service, refusal, !isUrgent(refusal));
+  const { service, end, refusals, seen, assessed } = summary;
+  if (end === undefined) return [];
+  const isRefused = end.outcome === "refused" || end.outcome === "unfinished";
+  // The config that looks cut off has its own incident, and the pause of an upgrade is reported as a change.
+  const isOwn = (refusal: Refusal): boolean => !isAboutCutOff(refusal) && !isUpgradePause(refusal);
+  const isDown = assessed?.assessment.availability === "notServing";
+  const decisive = (isRefused ? refusals : []).filter(isOwn).flatMap((refusal, at) => {
+    const urgency = isDown && at === 0 ? "clientsAffected" : urgencyOfProblem(refusal);
+    return tracked(service, refusal, urgency, isTransient(refusal, seen?.state === "held"));
   });
-  return [...decisive, ...standing.filter(({ key }) => decisive.every((other) => other.key !== key))];
+  const further = [...seen?.troubles ?? [], ...besideVerdict(summary)].filter(isOwn).flatMap((refusal) =>
+    tracked(service, refusal, urgencyOfProblem(refusal), !AT_ONCE.includes(refusal.reason?.kind))
+  );
+  const all = [...problemOfEnd(summary), ...decisive, ...further];
+  return all.filter(({ key }, at) => all.findIndex((first) => first.key === key) === at)
+    .toSorted((one, other) => Number(other.kind === "quorumLost") - Number(one.kind === "quorumLost"));
 }
 
-/** The problems that have ended the run. A problem that Quorate is going to repair opens no incident. */
-function decisiveProblems(summary: RunSummary): readonly TrackedProblem[] {
+/** The urgency of the state in which a run leaves its service. */
+export function urgencyOfRun(summary: RunSummary): Urgency {
+  const { assessed, protections, end } = summary;
+  return mostUrgent([
+    ...problemsOf(summary).map(({ isCritical }) => isCritical ? "clientsAffected" : "needsOperator"),
+    assessed === undefined ? "none" : urgencyOf({ ...assessed, protections }),
+    end?.outcome === "unfinished" ? "automatic" : "none",
+  ]);
+}
+
+/** The problems of the final assessment that the run's outcome does not report. */
+function besideVerdict({ assessed, end }: RunSummary): readonly Refusal[] {
+  if (assessed === undefined || end?.outcome === "quorumLost") return [];
+  const ofVerdict = refusalsOf(assessed.assessment.verdict).map(keyOf);
+  return presentProblems(assessed.assessment).filter((refusal) =>
+    !ofVerdict.includes(keyOf(refusal)) || refusal.reason?.kind === "reachesNobody"
+  );
+}
+
+function problemOfEnd(summary: RunSummary): readonly TrackedProblem[] {
   const { service, end, refusals } = summary;
-  const evidence = end?.why ?? "";
-  switch (end?.outcome) {
-    case "failed":
-      if (failedByHook(summary)) return [];
-      return [{
-        evidence,
-        kind: "failure",
-        key: hashOf([service, changeOf(summary) ?? "run"]),
-        mayPass: false,
-      }];
-    case "quorumLost":
-      return [{
-        evidence,
-        ...refusals[0],
-        kind: "quorumLost",
-        key: quorumFingerprint(service),
-        mayPass: false,
-      }];
-    case "refused":
-    case "unfinished":
-      return refusals.filter((refusal) => needsOperator(refusal) && !isUpgradePause(refusal))
-        // A config that looks cut off has its own incident.
-        .filter((refusal) => !isAboutCutOff(refusal))
-        .map((refusal) => tracked(service, refusal, isTransient(refusal, summary)));
-    default:
-      return [];
+  const problem = { evidence: end?.why ?? "", mayPass: false };
+  if (end?.outcome === "quorumLost") {
+    const key = quorumFingerprint(service);
+    return [{ ...problem, ...refusals[0], kind: "quorumLost", key, isCritical: true }];
   }
+  if (end?.outcome !== "failed" || failedByHook(summary)) return [];
+  return [{ ...problem, kind: "failure", key: hashOf([service, changeOf(summary) ?? "run"]) }];
 }
 
-const tracked = (service: string, refusal: Refusal, mayPass: boolean): TrackedProblem => ({
-  ...refusal,
-  kind: "refusal",
-  key: hashOf([service, aboutOf(refusal)]),
-  mayPass: mayPass && !hasUntrustedHostKey(refusal),
-});
-
-/** The keys that an alert about this problem reports. A host that is missing from a lost quorum gets no alert of its own. */
-export function coveredKeys(service: string, { key, reason }: TrackedProblem): readonly string[] {
-  const missing = reason?.kind === "quorumLost" ? reason.missing : [];
-  return [key, ...missing.map((node) => hashOf([service, ["host", node]]))];
+/** A problem that Quorate will handle opens no incident. */
+function tracked(
+  service: string,
+  refusal: Refusal,
+  urgency: Urgency,
+  mayPass: boolean,
+): readonly TrackedProblem[] {
+  if (urgency === "needsOperator") {
+    const key = hashOf([service, aboutOf(refusal)]);
+    return [{ ...refusal, kind: "refusal", key, mayPass: mayPass && !hasUntrustedHostKey(refusal) }];
+  }
+  if (urgency !== "clientsAffected") return [];
+  const kind = refusal.reason?.kind;
+  return [{
+    ...refusal,
+    kind: kind === "refusesWrites" ? "refusal" : "quorumLost",
+    otherKind: "refusal",
+    key: hashOf([service, kind === "refusesWrites" || kind === "reachesNobody" ? kind : "noService"]),
+    isCritical: true,
+    mayPass: kind === "reachesNobody",
+  }];
 }
+
+/** The keys of the hosts that are missing from a lost quorum. Once it has returned, their alerts need not wait. */
+export const missingHostKeys = (service: string, { reason }: TrackedProblem): readonly string[] =>
+  reason?.kind === "quorumLost" ? reason.missing.map((node) => hashOf([service, ["host", node]])) : [];
+
+/** The alert of a problem that blocks no change waits, unless the problem is one of these. */
+const AT_ONCE: readonly (ReasonKind | undefined)[] = ["diverged", "rolledBack", "unstable"];
 
 /**
- * Whether the problem often clears without an operator, as a reboot or a short network fault does. A lost host counts
- * only while the service is seen to have its quorum, because otherwise its loss may have cost the quorum.
+ * Whether a refusal often clears without an operator, as after a reboot or the restart of a hung member. That counts
+ * only while the service is seen to have its quorum, because otherwise the fault may have cost the quorum.
  */
-function isTransient({ reason }: Refusal, { seen }: RunSummary): boolean {
+function isTransient({ reason, mayPass }: Refusal, hasQuorum: boolean): boolean {
   switch (reason?.kind) {
-    case "reachesNobody":
     case "leaseUnknown":
       return true;
     case "memberSilent":
     case "unreachable":
     case "notLocked":
-      return seen?.state === "held";
+      return hasQuorum;
     default:
-      return false;
+      return hasQuorum && mayPass === true;
   }
 }
 
@@ -127,9 +177,7 @@ function aboutOf(refusal: Refusal): unknown {
     case "triedInVain":
     case "triedJustNow":
       return reason.change;
-    case "reachesNobody":
     case "leaseUnknown":
-    case "quorumLost":
       return reason.kind;
     default:
       return [rule, reason];
@@ -148,6 +196,8 @@ export const hashOf = (what: unknown): string =>
 /** The refusals of these problems that did not decide how the run ended. */
 export function standingOf(problems: readonly TrackedProblem[], summary: RunSummary): readonly Refusal[] {
   const decisive = new Set(summary.refusals.map(keyOf));
-  return problems.map(({ kind: _kind, key: _key, mayPass: _mayPass, ...problem }): Problem => problem)
+  return problems.map((
+    { kind: _kind, otherKind: _other, key: _key, isCritical: _is, mayPass: _may, ...problem },
+  ): Problem => problem)
     .filter(isRefusal).filter((refusal) => !decisive.has(keyOf(refusal)));
 }

@@ -1,18 +1,19 @@
 /**
- * Resolves the alert for a lost quorum when the quorum returns but the incident continues, as when one of two dead hosts is back.
+ * Resolves the critical alert as soon as clients get service again, even if the run or the incident continues, as when
+ * one of two dead hosts is back.
  *
  * @module
  */
 import type { AlertOptions } from "./alert_options.ts";
-import { type Alert, type AlertIncident, type Transition, wasSent } from "./incident.ts";
+import { type Alert, type AlertIncident, kindFor, only, type Transition, wasSent } from "./incident.ts";
 import { messageOf } from "./message.ts";
-import { hashOf, quorumFingerprint, standingOf, type TrackedProblem } from "./problems.ts";
+import { criticalFingerprints, standingOf, type TrackedProblem } from "./problems.ts";
 import type { RunSummary } from "./run_summary.ts";
 import { withMissed } from "./undelivered.ts";
 
 /**
- * Adds a "serves again" alert for each channel that was notified of the lost quorum. Once that alert has arrived, the
- * loss is forgotten for the channel, so the next loss is sent at once. `due` has the problems that remain.
+ * Adds a "serves again" alert for each channel that got a critical one. Once it has arrived, the outage is forgotten for
+ * the channel, so the next one is sent again. `due` has the problems that remain.
  */
 export function withQuorumReturn(
   transition: Transition,
@@ -22,29 +23,36 @@ export function withQuorumReturn(
   { channels, on, host, missed }: AlertOptions,
 ): Transition {
   const { alerts, incident } = transition;
-  const { service, seen, end } = summary;
-  const fingerprint = quorumFingerprint(service);
-  const isBack = seen?.state === "held" && end?.outcome !== "quorumLost";
+  const isBack = summary.seen?.state === "held" && !due.some(({ isCritical }) => isCritical);
   if (!isBack || incident === undefined || recorded === undefined || recorded.ended !== undefined) {
     return transition;
   }
-  const notified = channels.filter((channel) => wasSent(recorded, fingerprint, channel));
-  if (notified.length === 0) return transition;
-  const waiting = notified.filter((channel) => on(channel).includes("recovery"));
-  const returns = waiting.map((channel): Alert => {
-    const remaining = due.filter((t) => on(channel).includes(t.kind)).map((t) => t.key);
-    const about = { host, fingerprint, since: recorded.since, remaining };
-    const changes = alerts.some((one) => one.channel === channel) ? undefined : missed?.[channel];
-    return {
-      channel,
-      message: messageOf("recovery", withMissed(summary, changes), about, standingOf(due, summary)),
-      // Record a placeholder problem, so that the channel stays in the record and gets the end of the incident.
-      reports: [hashOf([service, "quorumReturned"])],
-      resolves: fingerprint,
-    };
-  });
-  return {
-    alerts: [...returns, ...alerts],
-    incident: { ...incident, sent: { ...incident.sent, [fingerprint]: waiting } },
-  };
+  const critical = criticalFingerprints(summary.service);
+  const returns = channels.filter((channel) => on(channel).includes("recovery")).flatMap(
+    (channel): Alert[] => {
+      const received = Object.keys(recorded.sent).filter((key) => wasSent(recorded, key, channel));
+      const resolves = received.filter((key) => critical.includes(key));
+      const fingerprint = resolves.at(-1);
+      if (fingerprint === undefined) return [];
+      const remaining = due.filter((problem) => kindFor(on(channel), problem)).map(({ key }) => key);
+      // If the channel knows of no other problem, this is its only closing message.
+      const continues = remaining.length > 0 || received.length > resolves.length;
+      const about = { host, fingerprint, since: recorded.since, ...continues && { remaining } };
+      const message = messageOf(
+        "recovery",
+        withMissed(summary, missed?.[channel]),
+        about,
+        standingOf(due, summary),
+      );
+      return [{ channel, message, reports: remaining, resolves }];
+    },
+  );
+  const isReturning = (channel: string): boolean => returns.some((one) => one.channel === channel);
+  // The return lists the hosts that were lost with the quorum. A new problem has an alert of its own.
+  const isNews = (key: string): boolean => !(key in recorded.sent);
+  const others = alerts.filter(({ channel, reports }) => !isReturning(channel) || reports.some(isNews));
+  const open = returns.flatMap(({ resolves = [] }) => resolves)
+    .map((key) => [key, recorded.sent[key]?.filter(isReturning) ?? []] as const);
+  const sent = { ...only(incident.sent, (key) => !critical.includes(key)), ...Object.fromEntries(open) };
+  return { alerts: [...returns, ...others], incident: { ...incident, sent } };
 }

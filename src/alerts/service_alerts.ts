@@ -16,7 +16,7 @@ import {
   firstSeenOf,
   hold,
   ifOpen,
-  isSubscribed,
+  kindFor,
   newIncident,
   only,
   raise,
@@ -26,9 +26,16 @@ import {
   wasSent,
   withoutGone,
 } from "./incident.ts";
-import { messageOf } from "./message.ts";
+import { type Message, messageOf } from "./message.ts";
 import { matchesConfig, type RunSummary, servesAgain } from "./run_summary.ts";
-import { coveredKeys, problemsOf, quorumFingerprint, standingOf, type TrackedProblem } from "./problems.ts";
+import {
+  delayOf,
+  missingHostKeys,
+  problemsOf,
+  quorumFingerprint,
+  standingOf,
+  type TrackedProblem,
+} from "./problems.ts";
 import { withQuorumReturn } from "./quorum_return.ts";
 import { withMissed } from "./undelivered.ts";
 
@@ -75,17 +82,17 @@ export function serviceReminders(
   if (incident === undefined || incident.ended !== undefined) return [];
   if (alerts.some((one) => one.channel === channel && one.reports.length > 0)) return [];
   const sent = problemsOf(summary).filter((problem) =>
-    isSubscribed(on(channel), problem) && wasSent(incident, problem.key, channel)
+    kindFor(on(channel), problem) && wasSent(incident, problem.key, channel)
   );
-  return sent.slice(0, 1).map(({ kind, key }) => {
-    const about = { host, fingerprint: key, since: incident.since };
-    return {
-      channel,
-      message: messageOf(kind, summary, about, standingOf(sent, summary)),
-      reports: [],
-    };
+  return sent.slice(0, 1).map((problem) => {
+    const about = { host, fingerprint: problem.key, since: incident.since, ...severityOf(sent) };
+    const kind = kindFor(on(channel), problem) ?? "refusal";
+    return { channel, message: messageOf(kind, summary, about, standingOf(sent, summary)), reports: [] };
   });
 }
+
+const severityOf = (problems: readonly TrackedProblem[]): Pick<Message, "severity"> =>
+  problems.some(({ isCritical }) => isCritical) ? { severity: "critical" } : {};
 
 /**
  * Ends the incident of the lost cluster after `recover` or `restore`, and notifies every channel. A problem of the new
@@ -133,9 +140,9 @@ function findingsOf(
     ...firstSeenOf(recorded, problems.filter(({ mayPass }) => mayPass).map(({ key }) => key), time),
   };
   // A problem that was due stays due, even if one check has missed it.
-  const due = problems.filter(({ key, mayPass }) =>
-    !mayPass || ifOpen(recorded)?.sent[key] !== undefined ||
-    ageOf(firstSeen[key] ?? time, time) >= alertAfterMs
+  const sent = ifOpen(recorded)?.sent ?? {};
+  const due = problems.filter((problem) =>
+    problem.key in sent || ageOf(firstSeen[problem.key] ?? time, time) >= delayOf(problem, alertAfterMs)
   );
   return { problems, due, firstSeen };
 }
@@ -196,7 +203,7 @@ function raiseProblems(
   const { host, on, missed } = options;
   const { time, seen, end } = summary;
   const keysOf = (some: readonly TrackedProblem[]) =>
-    some.flatMap((problem) => coveredKeys(summary.service, problem));
+    some.flatMap((problem) => [problem.key, ...missingHostKeys(summary.service, problem)]);
   const isComplete = seen !== undefined && seen.state !== "unknown" &&
     (matchesConfig(summary) || end?.outcome === "refused");
   const known = ifOpen(before);
@@ -205,22 +212,29 @@ function raiseProblems(
     : withoutGone(withoutFutureTimes(withDataKeys(known, due), time), keysOf(problems), time, isComplete);
   const freeSlots = MAX_PROBLEMS - Object.keys(open.sent).length;
   const added = due.filter(({ key }) => open.sent[key] === undefined)
-    .filter(({ kind }, index) => kind === "quorumLost" || index < freeSlots);
-  const sent = { ...open.sent, ...Object.fromEntries(added.map(({ key }) => [key, []])) };
+    .filter(({ isCritical }, index) => isCritical || index < freeSlots);
+  const sent = {
+    ...open.sent,
+    ...Object.fromEntries(keysOf(added).map((key) => [key, open.sent[key] ?? []])),
+  };
   return raise(
-    { ...open, sent, ...Object.keys(firstSeen).length > 0 && { firstSeen } },
+    { ...open, sent, firstSeen },
     options,
     () => due.filter(({ key }) => key in sent),
     (channel, problem) => {
-      const { kind, key } = problem;
-      const listed = problems.filter((one) => isSubscribed(on(channel), one));
-      const isFollowUp = kind === "refusal" && listed.some((one) => wasSent(open, one.key, channel));
-      const about = { host, fingerprint: key, since: open.since };
+      const kind = kindFor(on(channel), problem) ?? "refusal";
+      // A warning must not count as the alert of a critical problem that is not due yet.
+      const listed = problems.filter((one) =>
+        kindFor(on(channel), one) && (!one.isCritical || due.includes(one))
+      );
+      const isFollowUp = kind !== "failure" && end?.outcome !== "quorumLost" &&
+        listed.some((one) => wasSent(open, one.key, channel));
+      const about = { host, fingerprint: problem.key, since: open.since, ...severityOf(listed) };
       const whole = withMissed(summary, missed?.[channel]);
       return {
         channel,
         message: messageOf(kind, whole, about, standingOf(listed, summary), isFollowUp ? problem : undefined),
-        reports: keysOf(listed),
+        reports: listed.map(({ key }) => key),
       };
     },
   );
@@ -244,6 +258,6 @@ function withDataKeys(
   const channels = Object.values(open.sent).at(-1);
   const last = fingerprintOf(open);
   if (!hasTextKeys || channels === undefined || last === undefined) return open;
-  const same = due.filter(({ kind }) => kind !== "quorumLost").map(({ key }) => [key, channels]);
+  const same = due.filter(({ isCritical }) => !isCritical).map(({ key }) => [key, channels]);
   return { ...open, sent: { ...Object.fromEntries(same), ...open.sent }, last };
 }

@@ -1,10 +1,10 @@
 /**
  * Turns an alert into the requests that Slack, Mattermost, PagerDuty or Alertmanager expect.
  *
- * Pagers keep two alerts for each service and management node: one for a lost quorum, and one for all other problems. So a lost
- * quorum pages even if someone has acknowledged a dead host. The end of an incident resolves both, whichever was sent.
- * A quorum that returns during an incident resolves only its own alert. Each broken protection has a further alert, and so has a
- * config file that does not load.
+ * Pagers keep three alerts for each service and management node: for a quorum that is lost or unknown, for refused
+ * writes, and for all other problems. So a lost quorum pages even if someone has acknowledged a dead host. The end of an
+ * incident resolves all three, whichever was sent. If clients get service again during an incident, only the critical
+ * ones are resolved. Each broken protection has a further alert, and so has a config file that does not load.
  *
  * @module
  */
@@ -34,9 +34,9 @@ export function requestsOf(
     case "json":
       return [{ url, body: message }];
     case "slack":
-      return [{ url, body: { text: `${SIGNS[message.kind]} ${forSlack(message.text)}` } }];
+      return [{ url, body: { text: `${signOf(message)} ${forSlack(message.text)}` } }];
     case "mattermost":
-      return [{ url, body: { text: `${SIGNS[message.kind]} ${forMattermost(message.text)}` } }];
+      return [{ url, body: { text: `${signOf(message)} ${forMattermost(message.text)}` } }];
     case "pagerduty":
       return pagerDutyEvents(url, message, routingKey);
     case "alertmanager":
@@ -53,6 +53,8 @@ const SIGNS: Readonly<Record<Message["kind"], string>> = {
   test: ":information_source:",
 };
 
+const signOf = ({ kind, severity }: Message): string => SIGNS[severity === "critical" ? "quorumLost" : kind];
+
 /** Escapes text for Slack, which reads `<…>` as a link or a mention. Slack decodes only these three entities. */
 const forSlack = (text: string): string =>
   text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
@@ -63,26 +65,26 @@ const forSlack = (text: string): string =>
  */
 const forMattermost = (text: string): string => text.replaceAll(/(?<!\w)@|<(?=[!@])/g, "$&\u200b");
 
-const ALERTS = ["QuorateQuorumLost", "QuorateProblem"] as const;
-const NAMES: Readonly<Partial<Record<Message["kind"], string>>> = {
-  quorumLost: "QuorateQuorumLost",
-  change: "QuorateChange",
-  test: "QuorateTest",
-};
+const CRITICAL: readonly string[] = ["QuorateQuorumLost", "QuorateWritesRefused"];
 
 /** The alerts that a message resolves. */
 function resolvedBy({ kind, remaining, protection, config }: Message): readonly string[] {
   if (kind !== "recovery") return [];
   if (protection !== undefined || config !== undefined) return ["QuorateProblem"];
-  return remaining === undefined ? ALERTS : ["QuorateQuorumLost"];
+  return remaining === undefined ? [...CRITICAL, "QuorateProblem"] : CRITICAL;
 }
 
 /** The alerts that a message fires. A host that went down with the quorum has no alert of its own until the quorum returns. */
-const firedBy = ({ kind, remaining = [] }: Message): readonly string[] =>
-  kind !== "recovery" || remaining.length > 0 ? [NAMES[kind] ?? "QuorateProblem"] : [];
+function firedBy({ kind, severity, refusals, remaining = [] }: Message): readonly string[] {
+  if (kind === "recovery" && remaining.length === 0) return [];
+  if (kind === "change" || kind === "test") return [kind === "test" ? "QuorateTest" : "QuorateChange"];
+  if (severity !== "critical") return ["QuorateProblem"];
+  const hasAlarm = kind !== "quorumLost" && refusals.some(({ reason }) => reason?.kind === "refusesWrites");
+  return [hasAlarm ? "QuorateWritesRefused" : "QuorateQuorumLost"];
+}
 
 function severityOf(name: string): string {
-  if (name === "QuorateQuorumLost") return "critical";
+  if (CRITICAL.includes(name)) return "critical";
   return name === "QuorateProblem" ? "warning" : "info";
 }
 

@@ -199,7 +199,8 @@ function withRestartOutlook(
       { if: "it needs longer", raise: "policy.joinTimeout" },
     );
   const refusal = { ...diagnosis, unblock: advise(diagnosis.unblock, ".", { note: outlook }, ifLoading) };
-  return mayRetry ? { ...refusal, remedies: [RETRY] } : refusal;
+  if (mayRetry) return { ...refusal, remedies: [RETRY] };
+  return objection === undefined ? { ...refusal, mayPass: true } : refusal;
 }
 
 /** Describes what is wrong with a member whose process runs, and quotes the member's own error if it has logged one. */

@@ -1,9 +1,11 @@
 /**
- * The headline of the status page: the state of the services, whatever work is pending.
+ * The headline of the status page: the services that are impaired or need an operator, the most urgent first.
  *
  * @module
  */
 import { type ServiceState, voterFaults } from "../../model/problems/service_state.ts";
+import { type Urgency, URGENCY_TEXT, urgencyOf } from "../../model/problems/urgency.ts";
+import { sentence } from "../../report/sentence.ts";
 import { count } from "../../report/format.ts";
 import type { Line, Style } from "../../report/lines.ts";
 import { serviceStateText } from "../../report/state_text.ts";
@@ -12,8 +14,7 @@ import { byUrgency, serviceNameOf, type StatusResult } from "./many_services.ts"
 /** A headline names at most this many services. The list below it has all. */
 const MOST_NAMED = 3;
 
-/** The styles of a headline, the most severe first. */
-const STYLES = ["red", "yellow", "green"] as const satisfies readonly Style[];
+const STYLES: Readonly<Partial<Record<Urgency, Style>>> = { clientsAffected: "red", needsOperator: "yellow" };
 
 function stateOfResult(result: StatusResult): ServiceState | undefined {
   if ("failed" in result) return undefined;
@@ -21,20 +22,16 @@ function stateOfResult(result: StatusResult): ServiceState | undefined {
   return { availability, quorum: seen.quorum, faults: voterFaults(seen) };
 }
 
-function styleOfState(state: ServiceState | undefined): Style {
-  if (state?.availability === "notServing" || state?.availability === "refusesWrites") return "red";
-  return state?.availability === "serving" && state.quorum.healthy === state.quorum.voters
-    ? "green"
-    : "yellow";
-}
-
 export function pageHeadline(services: readonly StatusResult[]): Line {
-  const states = byUrgency(services).map((result) => {
+  const shown = byUrgency(services).flatMap((result) => {
     const state = stateOfResult(result);
-    return { style: styleOfState(state), text: `${serviceNameOf(result)}: ${serviceStateText(state)}` };
+    const urgency = "failed" in result ? "needsOperator" : urgencyOf(result);
+    const isHealthy = state?.availability === "serving" && state.quorum.healthy === state.quorum.voters;
+    const style = STYLES[urgency] ?? (isHealthy ? "green" : "yellow");
+    if (style === "green" && services.length > 1) return [];
+    const call = urgency === "needsOperator" ? ` ${sentence(URGENCY_TEXT[urgency])}` : "";
+    return { style, text: `${serviceNameOf(result)}: ${serviceStateText(state)}${call}` } as const;
   });
-  const shown = STYLES.filter((style) => style !== "green" || services.length === 1)
-    .flatMap((style) => states.filter((state) => state.style === style));
   if (shown.length === 0) {
     return [["green", `All ${services.length} services are serving, with all voters healthy.`]];
   }

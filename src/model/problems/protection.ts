@@ -29,8 +29,6 @@ export type ProtectionProblem = Refusal & {
   readonly subject: string;
   /** The hosts that have the problem, so that other reports need not repeat it for them. */
   readonly nodes?: readonly string[];
-  /** The problem often clears without an operator, so its alert waits for `policy.alertAfter`. */
-  readonly mayPass?: true;
 };
 
 /** The spares of a service, by node name. */

@@ -26,6 +26,8 @@ export type Refusal = Problem & {
 
   /** Set if the objection protects only availability, so that an operator may override it with `--accept`. */
   readonly risk?: Risk;
+  /** The problem often clears without an operator, so its alert waits for `policy.alertAfter`. */
+  readonly mayPass?: true;
 } & (IsStrict extends true ? Advice : unknown);
 
 export const isRefusal = (problem: Problem): problem is Refusal => "rule" in problem;

@@ -37,11 +37,14 @@ export function urgencyOf({ assessment, protections = [], readiness }: AssessedS
   const { availability, outage, verdict, lastFailure } = assessment;
   if (outage !== undefined || availability === "notServing") return "clientsAffected";
   const isFailing = lastFailure !== undefined && verdict.kind !== "steady";
+  // Nothing shows why a running member does not serve, so its restart may not help.
+  const isAttempt = verdict.kind === "change" && verdict.change.case === "repairCrashed" &&
+    verdict.change.stalled;
   const isUnprotected = failuresIn(readiness).length > 0 ||
     protections.some(({ state, isDefault }) => state === "broken" && !isDefault);
   return mostUrgent([
     ...presentProblems(assessment).map(urgencyOfProblem),
-    isFailing || isUnprotected ? "needsOperator" : "none",
+    isFailing || isAttempt || isUnprotected ? "needsOperator" : "none",
     hasWork(verdict) ? "automatic" : "none",
   ]);
 }

@@ -72,6 +72,7 @@ Deno.test("PagerDuty pages again for a lost quorum, resolves all that it opened,
     ["/v2/enqueue", "trigger", "mg/metadata/QuorateProblem", "warning"],
     ["/v2/enqueue", "trigger", "mg/metadata/QuorateQuorumLost", "critical"],
     ["/v2/enqueue", "resolve", "mg/metadata/QuorateQuorumLost", undefined],
+    ["/v2/enqueue", "resolve", "mg/metadata/QuorateWritesRefused", undefined],
     ["/v2/enqueue", "resolve", "mg/metadata/QuorateProblem", undefined],
     ["/v2/change/enqueue", undefined, undefined, undefined],
   ]);
@@ -125,11 +126,12 @@ Deno.test("a quorum that returns while a host stays down resolves only its own a
   );
   assert.deepEqual(got.slice(2).map((one) => `${one.event_action} ${one.dedup_key}`), [
     "resolve mg/metadata/QuorateQuorumLost",
+    "resolve mg/metadata/QuorateWritesRefused",
     "trigger mg/metadata/QuorateProblem",
     "trigger mg/metadata/QuorateQuorumLost",
   ]);
   assert.match(
-    got[3]?.payload?.summary ?? "",
+    got[4]?.payload?.summary ?? "",
     /^metadata: serving, .* The cluster serves again\. .* n3 is down\. Next: Bring n3 back/,
   );
   const time = "2026-01-01T00:00:00.000Z";
@@ -140,6 +142,8 @@ Deno.test("a quorum that returns while a host stays down resolves only its own a
   });
   assert.deepEqual(JSON.stringify(request?.body).match(/Quorate\w+|(?<="endsAt":")[\d-]+/g), [
     "QuorateQuorumLost",
+    "2026-01-01",
+    "QuorateWritesRefused",
     "2026-01-01",
     "QuorateProblem",
     "2026-01-03",
@@ -173,7 +177,7 @@ Deno.test("a resolved alert ends at its own start time, so Alertmanager resolves
   const since = "2026-01-01T09:00:00.000Z";
   const message = testMessage(["a"], "mg", "2026-01-01T12:00:00.000Z");
   const [request] = requestsOf("alertmanager", "", { ...message, kind: "recovery", since });
-  assert.deepEqual(JSON.stringify(request?.body).match(/(?<="endsAt":")[^"]+/g), [since, since]);
+  assert.deepEqual(JSON.stringify(request?.body).match(/(?<="endsAt":")[^"]+/g), [since, since, since]);
 });
 
 Deno.test("the alert for a failed step has the end of its output, and still has room for the advice", async () => {

@@ -256,10 +256,17 @@ Deno.test("a fault of the manager's network is one alert for all services, and o
   };
   const every = { a: cutOff, b: cutOff, c: cutOff };
   const { steady, refused } = runs;
-  assert.deepEqual(await run(every), ["refusal a,b,c"]);
-  assert.match(m.told[0]?.text ?? "", /^a, b, c: state unknown\. [^:]* n1 cannot be reached\. Next: /);
+  assert.deepEqual(await run(every), ["quorumLost a,b,c"]);
+  assert.match(
+    m.told[0]?.text ?? "",
+    /^a, b, c: state unknown\. [^:]* n1 cannot be reached\. The cause may be the management node's own network\. Next: /,
+  );
   assert.deepEqual(await run(every), []);
-  assert.deepEqual(await run({ a: steady, b: steady, c: refused }), ["recovery a,b", "refusal c"]);
+  assert.deepEqual(await run({ a: steady, b: steady, c: refused }), [
+    "recovery a,b",
+    "recovery c",
+    "refusal c",
+  ]);
   assert.deepEqual(await run({ a: steady, b: steady, c: steady }), ["recovery c"]);
   assert.deepEqual([m.records(), m.warned], [[], []]);
 });
@@ -310,6 +317,7 @@ Deno.test("a copy has its own fingerprints, and leaves the metrics of the origin
   for (const format of ["pagerduty", "alertmanager"] as const) {
     const requests: unknown[] = requestsOf(format, m.webhook, resolved).flatMap(({ body }) => body);
     assert.deepEqual(requests.map((one) => /metadata@c3fa9c1d\/|"cluster_key"/.test(JSON.stringify(one))), [
+      true,
       true,
       true,
     ]);

@@ -126,7 +126,7 @@ Deno.test("a change that ended an incident is not lost with the message about th
   const ended = stored({ since: "t", told: { f: ["webhook"] }, ended: [] });
   const [end, ...others] = serviceAlerts(ended, of("steady"), { ...webhook, missed }).alerts;
   assert.deepEqual([end?.message.kind, others], ["recovery", []]);
-  assert.match(end?.message.text ?? "", /Resolved after add n4\. /);
+  assert.match(end?.message.text ?? "", /Resolved\. Completed meanwhile: add n4\. /);
   const [late] = serviceAlerts(undefined, { ...of("steady"), run: "r2" }, { ...webhook, missed }).alerts;
   assert.deepEqual([late?.message.kind, late?.message.run], ["change", "r1"], "the run that the journal has");
 });
@@ -299,7 +299,7 @@ Deno.test("the wait starts again if a host comes back in between, and no record 
   assert.deepEqual(alertsIn(flaps, command), { sent: [], left: undefined });
 });
 
-Deno.test("a short fault of the manager's network sends no alert, and a long one sends one", () => {
+Deno.test("a short fault of the manager's network sends no alert, and a second check pages", () => {
   const blip = { ...nobody, time: "2026-01-01T00:01:00.000Z" };
   assert.deepEqual(alertsIn([at(0, of("steady")), blip, at(2, of("steady"))], command), {
     sent: [],
@@ -307,7 +307,7 @@ Deno.test("a short fault of the manager's network sends no alert, and a long one
   });
   const long = [1, 2, 5, 6, 7, 30].map((m) => ({ ...nobody, time: at(m, nobody).time }));
   assert.deepEqual(alertsIn([...long, at(31, of("steady"))], command).sent, [
-    "3 command refusal",
+    "1 command quorumLost",
     "6 command recovery",
   ]);
 });

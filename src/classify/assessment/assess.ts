@@ -35,7 +35,6 @@ import { outdatedConfig } from "./outdated_config.ts";
 import { isRoutine, problemBehind } from "./pending.ts";
 import { slowProblems } from "./slow_members.ts";
 import { merged, warningsOf } from "./warnings.ts";
-import { severityOf } from "./severity.ts";
 import { judgeAdvice } from "../advice/manual_advice.ts";
 import { failedAmong } from "../advice/own_errors.ts";
 import { type Background, waysOf } from "../advice/next.ts";
@@ -108,7 +107,7 @@ export function assessVerdict(input: Input, checked: Verdict, background: Examin
   // Prefer the cures that the plugin knows, because they are more specific. For example, a loopback address in a Ceph
   // monitor's map also shows up as a closed port.
   const causes = [...known, ...tested];
-  const assessment = withContradictions(input, {
+  return withContradictions(input, {
     availability: availabilityOf(input),
     verdict: checked.kind === "steady" ? checked : verdict,
     problems: ranked,
@@ -119,7 +118,6 @@ export function assessVerdict(input: Input, checked: Verdict, background: Examin
     standing: [...decisions, ...standingProblems(input), ...obstacles],
     lastFailure: remembered ?? failure,
   });
-  return { ...assessment, severity: severityOf({ ...assessment, verdict }, decisions) };
 }
 
 const refusalsOf = (verdict: Verdict): readonly Refusal[] =>

@@ -12,13 +12,9 @@ import type { Way } from "../advice/way.ts";
 /** Whether clients get service. */
 export type Availability = "serving" | "refusesWrites" | "notServing" | "notCreated" | "unknown";
 
-/** `pending`: `apply` has work to do. `waiting`: it holds that work back for now, and needs no operator. */
-export type Severity = "none" | "pending" | "waiting" | "needsOperator" | "outage";
-
 /** The state of a service, what is wrong with it, and what to do. */
 export interface Assessment {
   readonly availability: Availability;
-  readonly severity: Severity;
   /** What `apply` does in this state. */
   readonly verdict: Verdict;
   /** What is wrong now, the most urgent first. It includes what the pending change will repair. */

@@ -7,7 +7,7 @@
 import type { AdviceText } from "../advice/advice_text.ts";
 import type { ManualEffect } from "../advice/manual_work.ts";
 import type { Precondition } from "../advice/precondition.ts";
-import type { Reason, ReasonKind } from "./reason.ts";
+import type { Reason } from "./reason.ts";
 import type { Remedy } from "../advice/remedy.ts";
 
 /** `proven`: Quorate has observed it. `probable`: the evidence points to it. `unknown`: Quorate could not check it. */
@@ -64,14 +64,6 @@ export type Cause = Problem & {
 
 /** A cause whose cure is also given as data. */
 export type FailedTest = Cause & Required<Pick<Problem, "preconditions">>;
-
-const URGENT: readonly (ReasonKind | undefined)[] = ["refusesWrites", "diverged", "rolledBack", "unstable"];
-
-/**
- * Whether the problem already affects clients. If so, its alert is sent immediately, and `status --check` fails even if
- * `apply` is about to repair it.
- */
-export const isUrgent = ({ reason }: Problem): boolean => URGENT.includes(reason?.kind);
 
 /** Whether a host's SSH key is changed, unknown or revoked. Only an operator can end that, so its alert does not wait. */
 export const hasUntrustedHostKey = ({ reason }: Problem): boolean =>

@@ -179,7 +179,7 @@ Deno.test("locked-out hosts, a NOSPACE alarm and a cut-off manager: one alert ea
     for (const host of three) await lab.cutManagement(host);
     assert.deepEqual(await kinds(run(later, 3)), []);
     const [message, ...others] = await run(now, 3);
-    assert.deepEqual([message?.kind, others], ["refusal", []]);
+    assert.deepEqual([message?.kind, message?.severity, others], ["quorumLost", "critical", []]);
     assert.match(message?.details ?? "", /No host can be reached.*network of this machine/);
     await measured(manageable("n1", 0), metric("quorum_held", 0), metric("voters", 3));
     await measured(metric("refused", 1, ',rule="reach"'));

@@ -7,7 +7,6 @@
 import { isAboutClients } from "../network/clients.ts";
 import { refusalsOf } from "../runs/change.ts";
 import type { Assessment } from "./assessment.ts";
-import { certaintyOf } from "./certainty.ts";
 import type { Problem } from "./problem.ts";
 import type { Protection } from "./protection.ts";
 import { failuresIn, type Readiness } from "./readiness.ts";
@@ -74,8 +73,6 @@ const givesNoService = ({ reason }: Problem): boolean => NO_SERVICE.includes(rea
 /** The urgency of one problem. */
 export function urgencyOfProblem(problem: Problem): Urgency {
   if (givesNoService(problem)) return "clientsAffected";
-  // The client's address list is only assumed.
-  if (isAboutClients(problem) && certaintyOf(problem) !== "proven") return "none";
   return needsOperator(problem) ? "needsOperator" : "automatic";
 }
 

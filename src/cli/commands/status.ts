@@ -42,7 +42,9 @@ type StatusFlags = GlobalFlags & {
 export default command("status", status, {
   flags: {
     output: output(["text", "json", "yaml", "html"]),
-    check: toggle("Exit with 3 if an operator is needed, 4 if the quorum is lost, 5 if changes are pending"),
+    check: toggle(
+      "Exit with 3 if an operator is needed, 4 if clients are affected, 5 if changes are pending",
+    ),
   },
   positional: services,
 });

@@ -113,7 +113,7 @@ export const manual = {
     brief: "Show members, nodes and problems",
     examples: [
       ["status", "all services"],
-      ["status --check", "for monitoring: 3 needs an operator, 4 quorum lost, 5 changes pending"],
+      ["status --check", "for monitoring: 3 needs an operator, 4 clients affected, 5 pending"],
       ["status -o html > status.html", "a self-contained status page"],
       ["status metadata -o json", "one service, for a program"],
     ],

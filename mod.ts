@@ -174,6 +174,7 @@ export {
   fenced,
   healthy,
   intended,
+  joinedWithData,
   latched,
   leader,
   learner,

@@ -14,11 +14,11 @@ import {
   given,
   healthy,
   type HostNode,
+  joinedWithData,
   type Member,
   node,
   nothing,
   preflightOn,
-  recorded,
   run,
   running,
   sh,
@@ -44,7 +44,7 @@ export function preflight(host: HostNode, { options, seen }: Context) {
       on: node(host),
       effect: preflightOn(host),
       timeoutMs: 120_000,
-      unless: recorded(host),
+      unless: joinedWithData(host),
     },
   );
 }

@@ -16,11 +16,11 @@ import {
   given,
   type HostNode,
   type JoinCase,
+  joinedWithData,
   node,
   nothing,
   type Operations,
   preflightOn,
-  recorded,
   refuse,
   run,
   sh,
@@ -66,8 +66,8 @@ function preflight(host: HostNode, { seen, options }: Context, change: ChangeOf<
       title: `check the kubelet, the certificates and the network of ${host.name}`,
       on: node(host),
       effect: preflightOn(host),
-      // The former member of a wiped node is still recorded, so `recorded` cannot be the guard.
-      ...(change.case === "repairWiped" ? { idempotent: true } : { unless: recorded(host) }),
+      // The former member of a wiped node is still recorded, and may have left files.
+      ...(change.case === "repairWiped" ? { idempotent: true } : { unless: joinedWithData(host) }),
     }),
   ]);
 }

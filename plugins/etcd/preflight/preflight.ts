@@ -21,9 +21,9 @@ import {
   type Change,
   given,
   type HostNode,
+  joinedWithData,
   node as onNode,
   preflightOn,
-  recorded,
   run,
   type Settings,
   sh,
@@ -96,8 +96,8 @@ export function preflight(node: HostNode, context: Context, change: Change) {
       on: onNode(node),
       effect: preflightOn(node),
       timeoutMs: 120_000,
-      // The former member of a wiped node is still recorded, so `recorded` cannot be the guard.
-      ...(change.case === "repairWiped" ? { idempotent: true } : { unless: recorded(node) }),
+      // The former member of a wiped node is still recorded, and may have left files.
+      ...(change.case === "repairWiped" ? { idempotent: true } : { unless: joinedWithData(node) }),
     }),
   ]);
   return [

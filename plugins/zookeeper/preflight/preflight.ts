@@ -11,10 +11,10 @@ import {
   discardPackageData,
   given,
   type HostNode,
+  joinedWithData,
   node,
   type Observation,
   preflightOn,
-  recorded,
   run,
   sh,
   step,
@@ -78,6 +78,6 @@ function testStart(host: HostNode, peers: string, context: Context) {
     on: node(host),
     effect: preflightOn(host),
     timeoutMs: 120_000,
-    unless: recorded(host),
+    unless: joinedWithData(host),
   });
 }

@@ -112,6 +112,13 @@ export const not = (probe: Probe): Probe => ({ ask: "not", probe });
 export const all = (...probes: readonly Probe[]): Probe => ({ ask: "all", probes });
 export const any = (...probes: readonly Probe[]): Probe => ({ ask: "any", probes });
 
+/**
+ * The guard of a test start: the node's member is in the member list, and has data. An entry alone proves nothing about the
+ * host, because an operator may have added it.
+ */
+export const joinedWithData = (node: { readonly name: string }): Probe =>
+  all(recorded(node), not(dataEmpty(node)), not(dataPristine(node)));
+
 /** A probe in words, for plans and journals. With `members`, a member is named by its node instead of its id. */
 export function probeText(probe: Probe, members: readonly NamedMember[] = []): string {
   const text = (inner: Probe): string => probeText(inner, members);

@@ -15,6 +15,7 @@ import {
   sh,
 } from "quorate";
 import { isStatic, type ZooKeeperOptions } from "./options.ts";
+import { skipsAcls } from "./settings/given.ts";
 import { boundAsFound } from "./settings/like_peers.ts";
 
 /** The options of one service, and the hosts that they are for. A custom playbook finds this as `options`. */
@@ -46,7 +47,10 @@ export const clientWords = ({ service, options }: Context): Command =>
 
 /** Lets a command reach the ensemble through the server of its own node, with the credentials of that node. */
 export const through = (context: Context, command: Command): Command =>
-  sh`${isStatic(context.options) ? sh`zk_near` : sh`zk_with`} ${clientWords(context)} && ${command}`;
+  sh`${needsSuperUser(context) ? sh`zk_with` : sh`zk_near`} ${clientWords(context)} && ${command}`;
+
+const needsSuperUser = ({ options, seen }: Context): boolean =>
+  !isStatic(options) && !Object.values(seen.nodes).some(skipsAcls);
 
 /** The list of servers that the server of a node should use. */
 export const listFor = (node: HostNode): Late => derived(`servers:${node.name}`);

@@ -22,7 +22,7 @@ import {
   waitSettled,
 } from "quorate";
 import { type Context, through } from "./context.ts";
-import { detailsOf } from "./details.ts";
+import { lacksSuperUser } from "./super_user.ts";
 import { unwrittenId } from "./late_values.ts";
 import { isStatic, serverSpec } from "./options.ts";
 import { wildcardIn } from "./settings/wildcard_address.ts";
@@ -113,7 +113,7 @@ export const replaceWildcards = (context: Context) =>
  * Without a super user they cannot be recorded, and that must not block the latches.
  */
 export function recordIds(context: Context) {
-  const hasSuperUser = Object.values(context.seen.nodes).every((f) => detailsOf(f).noSuperUser !== true);
+  const hasSuperUser = !Object.values(context.seen.nodes).some(lacksSuperUser);
   return given(!isStatic(context.options) && hasSuperUser && unwrittenId(context.seen), (id) => [
     step("keep-ids", run(through(context, sh`zk_keep_id ${ensemble} ${id}`)), {
       title: `record server id ${id} as used`,

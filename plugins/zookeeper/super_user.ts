@@ -3,11 +3,16 @@
  *
  * @module
  */
-import { advise, type Change, type Observation, type Refusal, voters } from "quorate";
+import { advise, type Change, type NodeFacts, type Observation, type Refusal, voters } from "quorate";
 import { giveRights } from "./manual_advice.ts";
 import type { ZooKeeperOptions } from "./options.ts";
 import { restartsByHand } from "./restart_advice.ts";
 import { detailsOf } from "./details.ts";
+import { skipsAcls } from "./settings/given.ts";
+
+/** Whether the node's server checks permissions, and Quorate has no user there that may change the members. */
+export const lacksSuperUser = (facts: NodeFacts | undefined): boolean =>
+  detailsOf(facts).noSuperUser === true && !skipsAcls(facts);
 
 /** Refuses a change while the login fails on a node, because it would stop halfway. A leaving server is not needed. */
 export function failedLoginForbids(change: Change, seen: Observation): Refusal | undefined {
@@ -40,7 +45,7 @@ export function missingSuperUserForbids(
   const leaving = change.case === "remove" ? change.member.id : undefined;
   const withoutSuperUser = voters(seen).filter((m) => m.health === "healthy" && m.id !== leaving)
     .flatMap((m) => m.node ?? [])
-    .filter((name) => detailsOf(seen.nodes[name]).noSuperUser === true);
+    .filter((name) => lacksSuperUser(seen.nodes[name]));
   if (withoutSuperUser.length === 0) return undefined;
   const names = withoutSuperUser.join(", ");
   const reason = { kind: "unsupported", what: "noSuperUser", nodes: withoutSuperUser } as const;

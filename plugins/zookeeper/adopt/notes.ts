@@ -141,19 +141,15 @@ function noteMissingRights(notes: Notes, wishes: Wishes): void {
     OPTIONAL,
   );
   const mayReconfigure = notes.servers.every(({ zk }) => zk.session?.mayReconfigure === "yes");
+  const skipsAcls = notes.servers.every(({ zk }) => zk.superUser === "anybody");
   const lacksRights = wishes.auth === undefined && notes.servers.every(({ zk }) => hasDynamicList(zk)) &&
-    !mayReconfigure;
+    !mayReconfigure && !skipsAcls;
   if (lacksRights && notes.servers.some(({ zk }) => needsLogin(zk))) {
     notes.add(
       "Quorate's ZooKeeper user is not allowed to add or remove members. The first apply does not need this permission",
       "put `digest super:PASSWORD`, for a super user (superDigest), into a file on each host, and set options.auth to its path. " +
         "Or set superUser to the name of Quorate's user in zoo.cfg, which needs a restart",
       RESTARTS,
-    );
-  } else if (lacksRights && notes.servers.every(({ zk }) => zk.superUser === "anybody")) {
-    notes.add(
-      "Quorate changes members only with a login. These servers accept any login, because they skip all ACL checks (skipACL)",
-      "before you change members, write `digest super:unused` into a file on every current and future member, and set options.auth to its path",
     );
   } else if (lacksRights) {
     const superUser = notes.servers.some(({ zk }) => zk.superUser === "digest");

@@ -82,6 +82,10 @@ export function withGivenSettings(reading: NodeReading, asks: Asks, options: Zoo
   return { ...reading, details: { ...reading.details, unitSettings } };
 }
 
+/** Whether the server runs with `skipACL`. Any client may then change the members, also without a login. */
+export const skipsAcls = (facts: Pick<NodeFacts, "running"> | undefined): boolean =>
+  facts?.running?.skipACL?.value === "yes";
+
 /** A setting of the running server. For a stopped server, it comes from zoo.cfg, or else from the unit. */
 export const valueOn = (
   facts: Pick<NodeFacts, "running" | "settings" | "details"> | undefined,

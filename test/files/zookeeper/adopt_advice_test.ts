@@ -197,8 +197,8 @@ Deno.test("servers that run standalone with one key for all lines are not joined
 });
 
 // https://github.com/pravega/zookeeper-operator/issues/552
-Deno.test("servers that skip ACL checks need no real password", () => {
+Deno.test("servers that skip ACL checks need no login", () => {
   const notes = said(host(1, { config: "reconfigEnabled=true\nskipACL=yes" }));
-  assert.match(notes, /accept any login.*\n.*`digest super:unused`/);
-  assert.doesNotMatch(notes, /PASSWORD|superDigest/);
+  assert.doesNotMatch(notes, /PASSWORD|superDigest|options\.auth/);
+  assert.match(said(host(1, { config: "reconfigEnabled=true" })), /PASSWORD/);
 });

@@ -46,6 +46,7 @@ import dynamicPlaybook from "./playbook.ts";
 import staticPlaybook from "./static/playbook.ts";
 import { readPeers } from "./check/peers.ts";
 import { readZooKeeper } from "./check/read.ts";
+import { withStandalonePosition } from "./check/standalone.ts";
 import { withPackageDefault } from "./check/package_default.ts";
 import { flawOfStoredData } from "./history/restart.ts";
 import { withForcedSnapshotsNotice } from "./settings/forced_snapshots.ts";
@@ -146,7 +147,10 @@ export const zookeeper = definePlugin({
     read: (asks, node) =>
       withForcedSnapshotsNotice(
         withGivenSettings(
-          withPackageDefault(withPurgeNotice(readZooKeeper(asks, options, nodes, node)), asks),
+          withPackageDefault(
+            withPurgeNotice(withStandalonePosition(readZooKeeper(asks, options, nodes, node), asks)),
+            asks,
+          ),
           asks,
           options,
         ),

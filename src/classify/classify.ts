@@ -16,6 +16,7 @@ import { servesOldData } from "../rules/data/s32_rollback.ts";
 import { bootstrapOrRefuse } from "./no_quorum/bootstrap.ts";
 import { choose } from "./choose.ts";
 import { findAll } from "./finders.ts";
+import { foreignRebuild, withRebuildAdvice } from "./repairs/foreign_data.ts";
 import { findImpostors } from "./repairs/impostors.ts";
 import { due, type Input, lacks } from "./input.ts";
 import { restartOrLost, unreadMemberList } from "./no_quorum/lost_quorum.ts";
@@ -65,7 +66,11 @@ function unlessRootless({ seen }: Input, verdict: Verdict): Verdict {
 }
 
 const forConfig = (input: Input): Verdict =>
-  withAdvice(input, withOutdatedConfig(input, underPolicy(input, byQuorumState(input))));
+  withAdvice(
+    input,
+    foreignRebuild(input) ??
+      withRebuildAdvice(input, withOutdatedConfig(input, underPolicy(input, byQuorumState(input)))),
+  );
 
 /** The verdict for an operator's request. A request is carried out even while the service is paused or has an alarm. */
 function forRequest(input: Input, request: ExclusiveRequest): Verdict {

@@ -32,12 +32,13 @@ function withoutVoidRecord(facts: NodeFacts): NodeFacts {
 }
 
 /** The node then counts like one that has lost its data. Its ids and positions may equal those of the real member. */
-function asImpostor(facts: NodeFacts): NodeFacts {
+export function asImpostor(facts: NodeFacts): NodeFacts {
   const {
     storedMembers: _list,
     storedPositions: _positions,
     storedFingerprints: _hashes,
     logEnd: _end,
+    unshared: _unshared,
     ...others
   } = facts;
   return {

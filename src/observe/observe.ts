@@ -15,6 +15,7 @@ import { foreignData, selfContradiction, withIdsCompared } from "../rules/identi
 import { latchedClusters, likeliestCluster } from "../model/quorum/cluster_ids.ts";
 import { leaderGroups } from "../rules/identity/s03_leaders.ts";
 import { amongMembers, divergenceOf, type Fingerprints } from "../model/history/divergence.ts";
+import { withForeignData } from "./foreign_data.ts";
 import { withOwnClusters } from "./joiners.ts";
 import { matchMembers } from "./match.ts";
 import { withMaintenance } from "./maintenance.ts";
@@ -45,6 +46,8 @@ interface Answers {
   readonly copies?: Readonly<Record<string, PossibleCopy>>;
   /** The nodes that this run has found empty, and whose join it has begun (S3). */
   readonly startedEmpty?: readonly string[];
+  /** The data of another cluster that an operator has given up for a rebuild (S15). */
+  readonly confirmed?: string | undefined;
 }
 
 /** The results of checks that are too expensive for every run: the network between the members, and hashes of their data. */
@@ -52,6 +55,15 @@ export type Inspection = Pick<Observation, "divergence" | "uncompared" | "blocke
 
 /** Builds the observation from the nodes' answers. Pure. */
 export function observe(reader: ObservedService, nodes: readonly HostNode[], answers: Answers): Observation {
+  return withForeignData(combine(reader, nodes, answers), {
+    observeWith: (facts) =>
+      combine(reader, nodes, { ...answers, facts: { ...answers.facts, [facts.node]: facts } }),
+    isAt: (member, name) => nodes.some((node) => node.name === name && reader.claims(member, node)),
+    confirmed: answers.confirmed,
+  });
+}
+
+function combine(reader: ObservedService, nodes: readonly HostNode[], answers: Answers): Observation {
   const identified = withCompleteIds(answers.facts, reader.completeId);
   const facts = withPossibleCopies(
     withOwnClusters(identified, answers.startedEmpty ?? []),

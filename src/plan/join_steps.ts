@@ -7,6 +7,7 @@
 import type { Change } from "../model/runs/change.ts";
 import type { HostNode } from "../model/facts/node.ts";
 import { type Observation, voters } from "../model/facts/observation.ts";
+import type { JoinRecord } from "../model/quorum/join_record.ts";
 import { JOIN_MARK, joinLines } from "../node/join_mark.ts";
 import { readPosition } from "../observe/position.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
@@ -32,19 +33,12 @@ export function withJoinRecord(
   }
 
   const startAt = steps.findIndex((one) => joinerStartedBy(one) === host.name);
-  const witnesses = voters(seen).filter((member) => member.node !== host.name);
-  if (startAt < 0 || seen.state !== "held" || seen.clusterId === undefined || witnesses.length === 0) {
-    return steps;
-  }
+  const join = startAt < 0 ? undefined : joinRecordFor(host, seen);
+  if (join === undefined) return steps;
 
   const processes = seen.nodes[host.name]?.join?.processes;
-  const lines = joinLines({
-    clusterId: seen.clusterId,
-    witnesses: witnesses.map(({ id }) => id),
-    committed: readPosition(seen, () => true)?.lowest ?? {},
-    // A join that is resumed keeps the proof of its first start.
-    ...processes && { processes },
-  });
+  // A join that is resumed keeps the proof of its first start.
+  const lines = joinLines({ ...join, ...processes && { processes } });
   const { lane } = steps[startAt] ?? {};
   const record = step(`witnesses:${host.name}`, run(sh`quorate_mark ${service.name} ${JOIN_MARK} ${lines}`), {
     title: `record on ${host.name} which voters have to confirm its join`,
@@ -63,6 +57,14 @@ export function withJoinRecord(
   return steps.map((one, at) => at === startAt && isEmpty ? withProcessRecord(one, service, host) : one)
     .toSpliced(endAt < 0 ? steps.length : endAt, 0, confirmation(service, host))
     .toSpliced(startAt, 0, record);
+}
+
+/** Undefined unless other voters hold the quorum. */
+function joinRecordFor(host: HostNode, seen: Observation): JoinRecord | undefined {
+  const { state, clusterId } = seen;
+  const witnesses = voters(seen).filter((member) => member.node !== host.name).map(({ id }) => id);
+  if (state !== "held" || clusterId === undefined || witnesses.length === 0) return undefined;
+  return { clusterId, witnesses, committed: readPosition(seen, () => true)?.lowest ?? {} };
 }
 
 const joinerStartedBy = ({ effect }: Step): string | undefined =>
@@ -100,7 +102,10 @@ const confirmation = (service: Service, host: HostNode): Step =>
     onlyIf: all(voter(host), healthy(host)),
   });
 
-/** The steps that stop a joiner's own cluster. Undefined for any other change. */
+/**
+ * The steps that stop a joiner's own cluster, or the one that an operator has given up with `rebuild`. Undefined for any other
+ * change.
+ */
 export function ownClusterSteps(
   service: Service,
   change: Change,
@@ -109,12 +114,16 @@ export function ownClusterSteps(
   if (change.case !== "retire") return undefined;
   const host = change.node;
   const facts = seen.nodes[host.name];
-  if (facts?.impostor !== "joiner" || facts.join === undefined) return undefined;
+  if (facts?.impostor !== "joiner") return undefined;
+  const join = facts.join ?? joinRecordFor(host, seen);
+  if (join === undefined) return undefined;
+  // Without a record on the node, only an operator's confirmation makes it such a joiner.
+  const stop: JoinRecord = { ...join, servedAlone: true, ...facts.join === undefined && { isGivenUp: true } };
 
   const { name, unit, process, dataDir } = placedOn(service, host);
   const words = [unit, name, process, dataDir];
   // The mark comes first: once the process has stopped, its data may look like that of the real member.
-  const mark = sh`quorate_mark ${name} ${JOIN_MARK} ${joinLines({ ...facts.join, servedAlone: true })}`;
+  const mark = sh`quorate_mark ${name} ${JOIN_MARK} ${joinLines(stop)}`;
   const onNode = { on: node(host), idempotent: true } as const;
   return [
     step(`fence:${host.name}`, run(sh`${mark} && quorate_fence ${words}`), {

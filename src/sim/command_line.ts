@@ -5,6 +5,7 @@
  */
 import { chooseRecovery, recoveryRuledOut } from "../classify/no_quorum/recovery.ts";
 import { applyService } from "../engine/apply.ts";
+import { foreignDataToConfirm } from "../engine/decision/foreign_data_check.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import { runRecovery } from "../engine/recovery/recover_and_restore.ts";
 import {
@@ -13,6 +14,7 @@ import {
   type SuccessionJudge,
 } from "../engine/recovery/recovery_proposal.ts";
 import type { ApplyResult } from "../engine/locks/run_lock.ts";
+import { confirmationOf } from "../model/facts/foreign_data.ts";
 import type { Happening } from "../model/runs/event.ts";
 
 /** The advice that the simulated operator follows. No random fault destroys all data, so `restore` and `forget` are never needed. */
@@ -39,7 +41,9 @@ export async function runCommand(
     );
   }
   if (command === "rebuild" && node !== undefined) {
-    return await applyService({ ...run, request: { do: "rebuild", node } }, emit, signal);
+    const found = await foreignDataToConfirm(run, node);
+    const request = { do: "rebuild", node, ...found && { givenUp: confirmationOf(found) } } as const;
+    return await applyService({ ...run, request }, emit, signal);
   }
   if (command !== "recover") throw new TypeError(`Cannot simulate quorate ${args.join(" ")}`);
   const refusal = recoveryRuledOut(run);

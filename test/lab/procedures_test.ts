@@ -63,7 +63,12 @@ releaseTest("each procedure that status names cures its fault, and keeps a copy"
 
   await test.step("move-data-aside and move-file-aside free a host of another cluster", async () => {
     const latch = await lab.must("n1", "cat /var/lib/quorate/metadata/latch");
-    await lab.must("n4", "systemctl start etcd && etcdctl put foreign kept && systemctl stop etcd");
+    // That cluster lists a second member, so `rebuild` leaves it to the operator.
+    const addMember = "etcdctl member add other --learner --peer-urls http://127.0.0.1:12380";
+    await lab.must(
+      "n4",
+      `systemctl start etcd && etcdctl put foreign kept && ${addMember} && systemctl stop etcd`,
+    );
     const [dir = ""] = advisedIn(await status(four), "move-data-aside", /for (\S+) on n4/);
     const blocks = commandsOf("move-data-aside", { unit, dir, copy: "/root/aside" });
     const blocked = commandsOf("move-data-aside", { unit, dir, copy: "/proc/aside" });

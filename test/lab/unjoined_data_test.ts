@@ -1,6 +1,7 @@
 /** Follows the advice of S3 for data that has another cluster id, and has never been part of a cluster. */
 import assert from "node:assert/strict";
 import { until } from "../hosts/mod.ts";
+import { atTerminal } from "./at_terminal.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
@@ -27,30 +28,31 @@ furtherTest("the advice for a monitor that was created with the wrong fsid works
     );
     await until(`${host} runs`, () => site.memberId(host).then(() => true, () => false));
   };
-  const moveAside = (host: string) =>
-    lab.must(host, `systemctl stop ${site.unitOn(host)} && mv ${site.dataOn(host)} /root/aside`);
-  const refusal = async (config: string) => (await site.prints(config, 3, "apply")).replaceAll(/\s+/g, " ");
+  const rebuild = async (config: string, host: string): Promise<void> => {
+    const line = `rebuild storage ${host}`;
+    assert.match(
+      (await site.prints(config, 3, "apply")).replaceAll(/\s+/g, " "),
+      new RegExp(`quorate ${line}`),
+    );
+    await site.prints(config, 3, "rebuild", "storage", host, "--yes");
+    assert.equal((await atTerminal(site, config, line, () => "no")).code, 1);
+    await lab.must(host, `systemctl is-active ${site.unitOn(host)}`);
+    const { code, text } = await atTerminal(site, config, line, (word) => word);
+    assert.equal(code, 0, text);
+    await lab.must(host, `test -d ${site.dataOn(host)}.quorate-*-own_cluster/store.db`);
+    assert.ok((await site.noted(host)).has("before"));
+  };
 
   await test.step("on a voter", async () => {
-    const config = site.config(THREE);
     await createWrongly("n3");
-    assert.match(
-      await refusal(config),
-      /move-data-aside` for \S+ on n3, and run `quorate rebuild storage n3/,
-    );
-    await moveAside("n3");
-    await site.prints(config, 0, "rebuild", "storage", "n3");
+    await rebuild(site.config(THREE), "n3");
     await site.mustBe(...THREE);
-    assert.ok((await site.noted("n3")).has("before"));
   });
 
   await test.step("on a new node", async () => {
     const members = ["n1", "n2", "n4"];
-    const config = site.config(members);
     await createWrongly("n4");
-    assert.match(await refusal(config), /move-data-aside` for \S+ on n4/);
-    await moveAside("n4");
-    await site.converges(config, ...members);
-    assert.ok((await site.noted("n4")).has("before"));
+    await rebuild(site.config(members), "n4");
+    await site.converges(site.config(members), ...members);
   });
 });

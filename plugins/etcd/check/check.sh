@@ -122,6 +122,14 @@ etcd_check_alone() {
 	ask alone 0 etcd_was_always_alone "$etcd_db" "$etcd_tries"
 }
 
+# FILE: prints the index and the revision of a database in use, if it has applied so few entries that it may never have had a leader.
+etcd_first_position() (
+	commits=$(etcd_database_commits "$1") && index=$(etcd_database_bucket "$1" meta consistent_index) || exit 2
+	case $index in [0-9]) ;; *) exit 1 ;; esac
+	revision=$(etcd_database_revision "$1") && [ "$(etcd_database_commits "$1")" = "$commits" ] || exit 2
+	echo "$index $revision"
+)
+
 # What explains a member that is stopped or has no leader: changed addresses (settings/address_change.ts), and the end of its own log file.
 # Reads: dir (from the caller); etcd_log (from etcd_effective); pid (from etcd_nested).
 etcd_without_leader() {
@@ -131,6 +139,8 @@ etcd_without_leader() {
 	if [ -z "$pid" ] && [ -s "$dir/member/snap/db" ]; then
 		ask_beside stored-revision 0 etcd_database_revision "$dir/member/snap/db"
 		ask stored-index 0 etcd_database_bucket "$dir/member/snap/db" meta consistent_index
+	elif [ -s "$dir/member/snap/db" ]; then
+		ask first-position 0 etcd_first_position "$dir/member/snap/db"
 	fi
 	case $pid:$etcd_log in :/dev/*) ;; :/*) ask logged 0 etcd_last_line "$etcd_log" ;; esac
 }

@@ -19,13 +19,35 @@ export function committedPosition(asks: Asks, status: JsonObject | undefined): P
   };
 }
 
-/** What the database of a stopped member has applied. A member applies only committed entries. */
-export function storedPositions(asks: Asks): Pick<NodeReading, "storedPositions"> {
+/**
+ * What the database of a stopped member has applied. A member applies only committed entries. `members`: the length of its
+ * stored list.
+ */
+export function storedPositions(
+  asks: Asks,
+  members: number,
+): Pick<NodeReading, "storedPositions" | "unshared"> {
   const revision = numberIn(asks["stored-revision"]);
   const index = numberIn(asks["stored-index"]);
-  if (revision === undefined && index === undefined) return {};
-  return { storedPositions: [{ ...revision && { revision }, ...index && { "Raft index": index } }] };
+  if (revision === undefined && index === undefined) {
+    const [firstIndex, firstRevision] = outputOf(asks["first-position"])?.trim().split(" ") ?? [];
+    return beforeFirstLeader(firstIndex, firstRevision, members);
+  }
+  const position = { ...revision && { revision }, ...index && { "Raft index": index } };
+  // After `--force-new-cluster`, a sole member has the ids of the cluster, but its writes are not the cluster's.
+  if (members === 1) return { unshared: { position } };
+  return { storedPositions: [position], ...beforeFirstLeader(index, revision, members) };
 }
+
+/** A bootstrap and a restore both begin the log with one entry for each member. The first leader adds another. */
+const beforeFirstLeader = (
+  index: string | undefined,
+  revision: string | undefined,
+  members: number,
+): Pick<NodeReading, "unshared"> =>
+  members > 1 && index === String(members) && revision
+    ? { unshared: { position: { revision }, neverJoined: true } }
+    : {};
 
 const numberIn = (asked: Asked | undefined): string | undefined =>
   /^(\d+)\n$/.exec(outputOf(asked) ?? "")?.[1];

@@ -84,8 +84,7 @@ export function readEtcd(
     damage: asks.disk?.code === DATA_DAMAGED && hasKnownFormat(installed) ? asks.disk.err.trim() : undefined,
     lastError: etcdFatalLine(outputOf(asks.logged) ?? "")?.line,
     ...stored && { storedMembers: stored },
-    // After `--force-new-cluster`, a sole member has the ids of the cluster, but its writes are not the cluster's.
-    ...stored !== undefined && stored.length > 1 && storedPositions(asks),
+    ...stored !== undefined && stored.length > 0 && storedPositions(asks, stored.length),
     staleAddress: lastingAddress(stale, settings ?? {}, node, options),
     // No peer has to find a sole member, so the address in its member list does not keep it from serving.
     ...stored?.length === 1 && correctsAtStart(settings ?? {}, node, options) && { startsAtNewAddress: true },

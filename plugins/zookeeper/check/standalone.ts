@@ -6,13 +6,31 @@
  *
  * @module
  */
-import { type AdviceText, advise, type Asks, decide, linesOf, type Notice, outputOf } from "quorate";
+import {
+  type AdviceText,
+  advise,
+  type Asks,
+  decide,
+  linesOf,
+  type NodeReading,
+  type Notice,
+  outputOf,
+} from "quorate";
 import type { ZooKeeperOptions } from "../options.ts";
+import { zxidOf } from "./srvr.ts";
 
 /** The exit code of `zk_read_member` at a standalone server. */
 export const STANDALONE = 6;
 
 export const isStandalone = ({ srvr }: Asks): boolean => /^Mode: standalone$/m.test(outputOf(srvr) ?? "");
+
+/** Adds the last transaction of a standalone server, which no other server has to have. */
+export function withStandalonePosition(reading: NodeReading, asks: Asks): NodeReading {
+  const zxid = isStandalone(asks) ? zxidOf(asks.srvr) : undefined;
+  return zxid === undefined
+    ? reading
+    : { ...reading, unshared: { position: { zxid: `0x${zxid.toString(16)}` } } };
+}
 
 /** The cause and the risk. `lines` are the `server.N` lines of `config`. */
 export function standaloneRisk(config: string, lines: readonly string[]): string {

@@ -86,6 +86,8 @@ export function requestedRebuild(input: Input): Finding | undefined {
   const node = hostNode(input, toRebuild(input.request));
   const facts = node === undefined ? undefined : input.seen.nodes[node.name];
   if (node === undefined || facts === undefined) return undefined;
+  // `findImpostors` sets such data aside, under a name that is never pruned.
+  if (facts.impostor === "joiner") return undefined;
   // Leave a reinstalled host to `provision`, which has to supply what it lacks before the repair.
   if (holdsNothing(facts) && isDesired(input, node.name) && provisionReason(input, node) !== undefined) {
     return undefined;

@@ -146,6 +146,7 @@ export class CurrentObservation {
       lastingLeaders: this.#lastingLeaders,
       copies: this.#copies,
       startedEmpty: this.#startedEmpty,
+      confirmed: request?.do === "rebuild" ? request.givenUp : undefined,
       at: Math.min(...known.map((entry) => entry.at)),
     });
     const { unprovenPaths } = this.#inspection;

@@ -23,6 +23,7 @@ import type { Risk } from "../problems/risk.ts";
 import type { ConfiguredSettings, SettingsRecord, WrittenSetting } from "../settings/settings.ts";
 import type { Counters, Stability } from "./stability.ts";
 import type { ClientRecord } from "../network/clients.ts";
+import type { ForeignData } from "./foreign_data.ts";
 import type { Member } from "./member.ts";
 
 export type { Member };
@@ -42,6 +43,8 @@ export interface Observation {
   readonly nodes: Readonly<Record<string, NodeFacts>>;
   /** Contradictions between the nodes (S3), and facts that are missing. Each forbids every change. */
   readonly conflicts: readonly Refusal[];
+  /** The nodes that have another cluster's data, while the other nodes hold a quorum. Omitted if there are none. */
+  readonly foreignData?: readonly ForeignData[];
   /**
    * Set on a mere check of the nodes. The absence of `divergence`, `rollback`, `givenUp`, `stability` and `configured` then
    * proves nothing, so no change is chosen from it (S24).

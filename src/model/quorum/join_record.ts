@@ -18,6 +18,8 @@ export interface JoinRecord {
   readonly processes?: readonly string[];
   /** The node has served a cluster of its own, and Quorate has begun to fence it. */
   readonly servedAlone?: true;
+  /** An operator has given that cluster up with `rebuild`. The record then ends as soon as the data is set aside. */
+  readonly isGivenUp?: true;
   /** Where the data of that cluster is, once it has been set aside. */
   readonly keptIn?: string;
 }

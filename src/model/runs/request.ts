@@ -26,8 +26,11 @@ interface Requests {
   readonly resume: { readonly node: string; readonly token?: string | undefined; readonly unattended?: true };
   readonly restart: Since;
   readonly moveLeader: Since & { readonly to?: string | undefined };
-  /** Gives the member on `node` a new copy of the data, before anything else. `confirmed`: see `Objection.untilConfirmed`. */
-  readonly rebuild: { readonly node: string; readonly confirmed?: boolean };
+  /**
+   * Gives the member on `node` a new copy of the data, before anything else. `confirmed`: see `Objection.untilConfirmed`.
+   * `givenUp`: the data of another cluster that the operator has given up at a terminal (`confirmationOf`).
+   */
+  readonly rebuild: { readonly node: string; readonly confirmed?: boolean; readonly givenUp?: string };
   /** Accepts the data that the cluster serves now, although it lacks earlier writes (S32). */
   readonly acceptRollback: Since;
   /** Only records the plan in `--plan`, so that the scheduler does its work. */

@@ -137,7 +137,8 @@ quorate_keep_own_cluster() (
 	done
 	text=$(cat -- "$mark") || exit
 	quorate_replace "$mark" 644 "$text
-keptIn=$kept"
+keptIn=$kept" || exit
+	echo "note: the data is kept in $kept"
 )
 
 # DIR LOG LABEL: renames the log, and then the data, to names that end with quorate-TIME-LABEL. LOG is empty if the log is in DIR.

@@ -24,7 +24,8 @@ export const stoppedJoiners = ({ seen, target }: Pick<RuleInput, "seen" | "targe
 export function afterOwnCluster({ seen, request }: RuleInput, change: Change): Refusal | undefined {
   const joins = change.case === "add" || change.case === "replace" || change.case === "repairWiped";
   const facts = joins ? seen.nodes[change.node.name] : undefined;
-  if (facts === undefined || (!facts.join?.servedAlone && facts.impostor !== "joiner")) return undefined;
+  const isHeldBack = facts?.join?.servedAlone && !facts.join.isGivenUp;
+  if (facts === undefined || (!isHeldBack && facts.impostor !== "joiner")) return undefined;
   // A process with another role keeps that data in place, until an operator has moved it.
   if (request?.do === "retry" && facts.impostor !== "joiner") return undefined;
   return ownClusterRefusal(facts, seen);

@@ -13,6 +13,10 @@ import type { World } from "../world.ts";
 export interface OwnCluster {
   readonly disk: Disk;
   readonly clusterId: string;
+  /** The value of its counters. Defaults to 1. `unknown`: it reports none. */
+  readonly position?: number | "unknown";
+  /** Its list has a second member, on a host outside the config. */
+  readonly hasOtherMember?: boolean;
 }
 
 /** Starts the host's own cluster in place of a member, if its settings or its data lead to that. `disk` is the opened data. */
@@ -40,6 +44,14 @@ export function withOwnCluster(world: World, host: Host, facts: NodeFacts): Node
   const data = { state: "present", identity, place: facts.data.place } as const;
   if (!host.servesAlone) return { ...facts, data };
   const urls = { peerUrls: [world.model.peerUrl(node)], clientUrls: [world.model.clientUrl(node)] };
+  const other = {
+    id: "other",
+    name: "other",
+    role: "voter",
+    peerUrls: ["elsewhere"],
+    clientUrls: [],
+  } as const;
+  const position = String(ownCluster.position ?? 1);
   return {
     ...facts,
     data,
@@ -48,13 +60,14 @@ export function withOwnCluster(world: World, host: Host, facts: NodeFacts): Node
       identity,
       linearizable: "yes",
       local: "yes",
-      members: [{ id, name: node.name, role: "voter", ...urls }],
+      members: [{ id, name: node.name, role: "voter", ...urls }, ...ownCluster.hasOtherMember ? [other] : []],
       leaderId: id,
       role: "voter",
       term: 1n,
       index: 1n,
       // Each model has one of these counters.
-      committed: { index: "1", zxid: "1", "Paxos version": "1" },
+      ...position !== "unknown" &&
+        { committed: { index: position, zxid: position, "Paxos version": position } },
     },
   };
 }

@@ -25,6 +25,15 @@ onHost.test("the data of a joiner's own cluster is set aside once, under a name 
   assert.equal(Deno.readTextFileSync(`${data}/db`), "later\n");
 });
 
+onHost.test("the record of data that an operator has given up ends once that data is kept", async (host) => {
+  const data = host.path("data");
+  await run(host, `mkdir -p ${data} && echo written >${data}/db && ${MARK} servedAlone=yes givenUp=yes`);
+  assert.equal((await recordOn(host))?.isGivenUp, true);
+  const [, keptIn] = /^note: the data is kept in (.+)$/m.exec((await keep(host)).out) ?? [];
+  assert.equal(Deno.readTextFileSync(`${keptIn}/db`), "written\n");
+  assert.equal(await recordOn(host), undefined);
+});
+
 onHost.test("data stays in place without the record of an own cluster, and while its process runs", async (host) => {
   const data = host.path("data");
   await run(host, `mkdir -p ${data} && echo written >${data}/db && ${MARK}`);

@@ -132,7 +132,7 @@ Deno.test("etcd's stored position has only the numbers that were read", () => {
     "stored-revision": { code: 0, out: "8\n", err: "" },
     "stored-index": { code: 2, out: "9\n", err: "" },
   };
-  assert.deepEqual(etcdPositions(asks), { storedPositions: [{ revision: "8" }] });
+  assert.deepEqual(etcdPositions(asks, 3), { storedPositions: [{ revision: "8" }] });
 });
 
 Deno.test("Kafka's stored positions have the offset of a snapshot, but never that of the log", () => {

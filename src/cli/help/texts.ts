@@ -197,6 +197,7 @@ export const manual = {
         "rebuild metadata n3",
         "if the other members hold the quorum, renames the data on n3; then n3 rejoins",
       ],
+      ["rebuild metadata n4", "if n4 has another cluster's data, shows it, asks at a terminal, and keeps it"],
       ["rebuild metadata n3 --yes", "also confirms what a static Kafka quorum asks for"],
     ],
   },

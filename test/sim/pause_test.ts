@@ -137,7 +137,7 @@ const bugs: readonly Mutant[] = [
   ),
   bug(
     "a run copies nothing to the nodes",
-    invariants.obeyed,
+    invariants.ended,
     "engine/memory/shared_pause",
     "target.policy.readOnly === undefined ?",
     "false ?",

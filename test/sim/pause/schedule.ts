@@ -16,7 +16,13 @@ export const invariants = {
   named: "the command names the nodes that lack its result",
 } as const;
 
-const EVENTS = 30;
+const STORIES = 20;
+/** Single events, and the sequences in which a host misses an end, or an operator misses the newer serial numbers. */
+const CHOICES = [
+  ...["pause", "resume", "run", "run", "move", "move", "lose", "image", "revert"].map((kind) => [kind]),
+  ["pause", "move", "resume", "return", "run"],
+  ["resume", "move", "lose", "pause", "return", "run"],
+];
 
 /** What a place has heard of, such as "pause 3" and "end of pause 3". */
 type News = ReadonlySet<string>;
@@ -41,32 +47,19 @@ export async function playPauses(seed: number): Promise<Played> {
   const images: { node: string; mark: Mark | undefined; news: News }[] = [];
   const trace: string[] = [];
   let answering = members;
+  let manager = site.first;
   let [pausedRuns, runsPastOldPause] = [0, 0];
   const newsOf = (place: string): News => heard.get(place) ?? new Set();
   const placesOf = ({ name }: SimulatedManager) => [name, ...answering];
 
   /** Plays one event, and returns the invariant that it violates. */
-  async function next(at: number): Promise<string | undefined> {
-    const manager = random.percent(50) ? site.first : site.second;
+  async function next(kind: string, at: number): Promise<string | undefined> {
+    // A management node that is used for a while leaves the other one behind.
+    if (random.percent(20)) manager = manager === site.first ? site.second : site.first;
     const node = random.pick(members) ?? "";
     const known = new Set(placesOf(manager).flatMap((place) => [...newsOf(place)]));
     const tell = (...more: readonly string[]): void =>
       placesOf(manager).forEach((place) => heard.set(place, known.union(new Set(more))));
-    const kinds = [
-      "pause",
-      "resume",
-      "resume",
-      "run",
-      "run",
-      "run",
-      "move",
-      "move",
-      "move",
-      "lose",
-      "image",
-      "revert",
-    ];
-    const kind = random.pick(kinds);
     trace.push(`${at}: ${kind} (${manager.name}, ${node}), while [${answering}] answer`);
     switch (kind) {
       case "pause":
@@ -85,10 +78,13 @@ export async function playPauses(seed: number): Promise<Played> {
         if (isDue) return isPaused && changes.length === 0 ? undefined : invariants.obeyed;
         return isPaused ? invariants.ended : undefined;
       }
-      case "move":
-        answering = members.filter(() => random.percent(55));
+      case "return":
+      case "move": {
+        const chance = kind === "return" ? 100 : random.pick([0, 50, 50]) ?? 0;
+        answering = members.filter(() => random.percent(chance));
         site.answering(...answering);
         return undefined;
+      }
       case "lose":
         manager.pauses = undefined;
         heard.delete(manager.name);
@@ -109,7 +105,8 @@ export async function playPauses(seed: number): Promise<Played> {
   }
 
   let violation: string | undefined;
-  for (let at = 1; at <= EVENTS && violation === undefined; at++) violation = await next(at);
+  const kinds = Array.from({ length: STORIES }, () => random.pick(CHOICES) ?? []).flat();
+  for (const [at, kind] of kinds.entries()) violation ??= await next(kind, at);
   return { violation, trace, pausedRuns, runsPastOldPause };
 }
 

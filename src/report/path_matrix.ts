@@ -14,21 +14,12 @@ import {
 } from "../model/network/path_matrix.ts";
 import { columns, type Line, type Span } from "./lines.ts";
 
-/** What was measured on some paths, and a guess at its cause. */
-interface Statement {
-  readonly measured: string;
-  readonly guess?: string;
-}
-
 /** One fault, with all paths that have it. */
-interface PathFinding extends Pick<Statement, "measured"> {
+interface PathFinding {
   readonly fault: PathFault;
-  /** The measurement and the guess in one sentence. */
+  /** What was measured. */
   readonly text: string;
 }
-
-const ONE_WAY = "the other direction works, so a packet filter is likely";
-const BOTH_WAYS = "both hosts are up, so a firewall or the network between them probably drops the packets";
 
 /** A path in a few words, such as "10.0.0.2 ok (1500 B)". */
 export function pathCellText(cell: PathCell): Span {
@@ -90,11 +81,7 @@ export function pathFindings(matrix: PathMatrix, node?: string): readonly PathFi
   const own = matrix.cells.filter(({ from, to }) => node === undefined || from === node || to === node);
   return PATH_FAULTS.flatMap((fault) => {
     const cells = own.filter((cell) => faultOf(cell) === fault && !isConsequence(matrix, cell));
-    return statements[fault](cells, matrix).map(({ measured, guess }) => ({
-      fault,
-      text: guess === undefined ? measured : `${measured}; ${guess}`,
-      measured,
-    }));
+    return statements[fault](cells, matrix).map((text) => ({ fault, text }));
   });
 }
 
@@ -125,8 +112,8 @@ function isBetweenAll(cells: readonly PathCell[]): boolean {
 function grouped(
   cells: readonly PathCell[],
   detail: (cell: PathCell) => string,
-  sentence: (same: readonly PathCell[], detail: string) => Statement,
-): readonly Statement[] {
+  sentence: (same: readonly PathCell[], detail: string) => string,
+): readonly string[] {
   const [first] = cells;
   if (first !== undefined && isBetweenAll(cells) && cells.every((cell) => detail(cell) === detail(first))) {
     return [sentence(cells, detail(first))];
@@ -147,54 +134,41 @@ const otherResolution = ({ expected }: PathCell): string =>
   expected === undefined ? "" : `, but to ${expected} on other members`;
 
 const statements: Readonly<
-  Record<PathFault, (cells: readonly PathCell[], matrix: PathMatrix) => readonly Statement[]>
+  Record<PathFault, (cells: readonly PathCell[], matrix: PathMatrix) => readonly string[]>
 > = {
   name: (cells) =>
     grouped(
       cells,
       (cell) => resolution(cell) + otherResolution(cell),
-      (same) => ({
-        measured: `${each(same, resolution)} on ${sources(same)}${each(same, otherResolution)}`,
-        guess: "check /etc/hosts and DNS there",
-      }),
+      (same) => `${each(same, resolution)} on ${sources(same)}${each(same, otherResolution)}`,
     ),
   route: (cells) =>
-    [...Map.groupBy(cells, ({ from }) => from)].map(([from, same]) => ({
-      measured: `${from} has no route to ${targets(same)}: ${each(same, ({ noRoute }) => noRoute)}`,
-    })),
+    [...Map.groupBy(cells, ({ from }) => from)].map(([from, same]) =>
+      `${from} has no route to ${targets(same)}: ${each(same, ({ noRoute }) => noRoute)}`
+    ),
   blocked: (cells, matrix) =>
     grouped(cells, blockedPorts, (same, ports) => {
       const isOneWay = same.every(({ from, to }) => {
         const back = cellOf(matrix, to, from);
         return back !== undefined && isAnswered(back) && (faultOf(back) ?? "size") === "size";
       });
-      const isBothWays = same.every(({ from, to }) => {
-        const back = cellOf(matrix, to, from);
-        return back !== undefined && faultOf(back) === "blocked";
-      });
-      const measured = `${sources(same)} cannot connect to ${targets(same)}: port ${ports}`;
-      if (isOneWay) return { measured, guess: ONE_WAY };
-      return isBothWays ? { measured, guess: BOTH_WAYS } : { measured };
+      const failure = `${sources(same)} cannot connect to ${targets(same)}: port ${ports}`;
+      return isOneWay ? `${failure}; the other direction works` : failure;
     }),
   closed: (cells) =>
     [...Map.groupBy(cells, ({ to }) => to)].map(([to, same]) => {
       const sockets = same[0]?.ports.find(({ listensOn }) => listensOn)?.listensOn ?? [];
       const listens = sockets.length === 0 ? "on no port" : `on ${sockets.join(", ")}`;
-      return {
-        measured:
-          `${targets(same)} refuses connections to port ${each(same, closedPorts)} from ${sources(same)}; ` +
-          `the process on ${to} listens ${listens}`,
-      };
+      return `${targets(same)} refuses connections to port ${each(same, closedPorts)} from ${
+        sources(same)
+      }; ` +
+        `the process on ${to} listens ${listens}`;
     }),
   size: (cells) =>
     grouped(
       cells,
       ({ fullSize }) => `${fullSize.bytes}`,
-      (same, bytes) => ({
-        measured: `packets of ${bytes} bytes from ${sources(same)} to ${
-          targets(same)
-        } are lost, but small ones arrive`,
-        guess: "the MTU of the path is probably lower than that of the interfaces",
-      }),
+      (same, bytes) =>
+        `packets of ${bytes} bytes from ${sources(same)} to ${targets(same)} are lost, but small ones arrive`,
     ),
 };

@@ -128,7 +128,6 @@ Deno.test("no advice has a step that deletes, resets, moves or overwrites data",
 const COMPUTED = [
   "plugins/ceph-mon/adopt/discovery.ts: keyCommand", // Overwrites the keyring with the cluster's key.
   "plugins/ceph-mon/check/access.ts: keyCommand",
-  "plugins/ceph-mon/check/probing.ts: keyCommand",
   "plugins/ceph-mon/settings/cephx.ts: keyCommand",
   "plugins/etcd/adopt/obstacles.ts: etcdctlIn", // Only the name of a program.
   "plugins/etcd/check/alarms.ts: ctl", // Defines a shell function for etcdctl.

@@ -50,7 +50,11 @@ export function toQueryOf(
   }
   if (CERTIFICATE_ERROR.test(failed.err)) {
     return advise(
-      setOption("tls.ca", "the CA of etcd's certificate, which must name the member's address"),
+      {
+        if: "the error is about etcd's certificate",
+        ...setOption("tls.ca", "the CA of that certificate, which must name the member's address"),
+      },
+      "otherwise",
       { set: "tls.clientCert and tls.clientKey to a certificate that etcd accepts" },
     );
   }

@@ -52,16 +52,14 @@ Deno.test("the findings of a node put causes first, and leave out consequences a
   ]);
 });
 
-Deno.test("a filter is suspected only if the other direction works", () => {
+Deno.test("a blocked path says whether the other direction works, and guesses no cause", () => {
   const texts = (changes: Parameters<typeof matrixWith>[0]) =>
     pathFindings(matrixWith(changes)).map((f) => f.text);
   assert.deepEqual(texts({ "n1>n3": blocked, "n2>n3": blocked }), [
-    "n1, n2 cannot connect to n3 (10.0.0.3): port 2380 timed out; the other direction works, so a packet filter is likely",
+    "n1, n2 cannot connect to n3 (10.0.0.3): port 2380 timed out; the other direction works",
   ]);
-  assert.doesNotMatch(texts({ "n1>n3": blocked, "n3>n1": blocked }).join(), /filter/);
   const [both] = pathFindings(matrixWith({ "n1>n3": blocked, "n3>n1": blocked }));
-  assert.match(both?.text ?? "", /timed out; both hosts are up, so a firewall or the network/);
-  assert.match(both?.measured ?? "", /timed out$/);
+  assert.match(both?.text ?? "", /timed out$/);
 });
 
 Deno.test("a name is wrong where it leads to another host than on the other nodes", () => {

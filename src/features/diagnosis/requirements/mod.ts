@@ -75,7 +75,7 @@ export const withRequirements = (
     const isExplained = ["route", "filter", "name", "link"].includes(diagnosis.findings[0]?.topic ?? "");
     const measured = [
       ...pathFindings({ nodes: paths?.nodes ?? [], cells }, diagnosis.node)
-        .map(({ text, measured }) => findingOf("path", isExplained ? measured : text)),
+        .map(({ text }) => findingOf("path", text)),
       ...own.filter(({ preconditions }) => preconditions?.[0]?.kind === "certificateValid")
         .map(({ evidence }) => findingOf("certificate", evidence)),
     ];

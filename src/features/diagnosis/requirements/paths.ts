@@ -61,7 +61,7 @@ export function pathProblems(matrix: PathMatrix, seen: Observation): readonly Fa
     nodes: endsOf(faulty),
     certainty: "proven",
     evidence: [
-      ...findings.slice(0, MOST_FINDINGS).map(({ measured }) => measured),
+      ...findings.slice(0, MOST_FINDINGS).map(({ text }) => text),
       ...findings.length > MOST_FINDINGS ? ["further paths fail likewise"] : [],
     ].join("; "),
     unblock: otherwise === undefined ? advice : advise(

@@ -46,9 +46,9 @@ export function pathFaultsHtml({ paths, seen, diagnoses = [] }: CheckedService):
   const named = new Set(
     diagnoses.flatMap(({ findings }) => findings.slice(0, FINDINGS).map(({ text }) => text)),
   );
-  const lines = pathFindings({ ...paths, cells }).filter(({ text, measured }) =>
-    !named.has(text) && !named.has(measured)
-  ).map(({ text }) => `<p>${escaped(text)}</p>\n`);
+  const lines = pathFindings({ ...paths, cells }).filter(({ text }) => !named.has(text)).map(({ text }) =>
+    `<p>${escaped(text)}</p>\n`
+  );
   return lines.length === 0 ? "" : `<div class="diagnosis"><h4>Network</h4>\n${lines.join("")}</div>\n`;
 }
 

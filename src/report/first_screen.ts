@@ -121,8 +121,10 @@ export function sectionsOf(
     if (concernsData(way, availability)) sections.push(lossSection(way));
   }
   if (options.verbose) return sections;
+  // The other problems of a split follow from it, so their advice would repeat its decision.
+  const hasOtherFaults = assessment.problems.length > 1 && !assessment.problems.some(isSplit);
   const further = ways.slice(1).filter(({ isOwnAdvice, rung }) =>
-    isOwnAdvice && rung === "correct" && assessment.problems.length > 1
+    isOwnAdvice && rung === "correct" && hasOtherFaults
   );
   return [
     ...sections,

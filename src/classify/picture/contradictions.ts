@@ -14,12 +14,19 @@ import { caseTraits, type Verdict } from "../../model/runs/change.ts";
 import { afterStop } from "../advice/host_state.ts";
 import { UNKNOWN_LOSS } from "../advice/loss.ts";
 import { oneIdOnEachNode } from "./ids.ts";
-import { majorityRuns, type Picture, portsAreOwn, processIsMember, type Row, versionsMix } from "./rows.ts";
+import {
+  type Comparison,
+  majorityRuns,
+  type Picture,
+  portsAreOwn,
+  processIsMember,
+  versionsMix,
+} from "./rows.ts";
 
 type About = Contradiction["reason"]["about"];
 
 /** The rows about single nodes come first, because they may explain the others. */
-const TABLE: readonly (readonly [About, Row])[] = [
+const TABLE: readonly (readonly [About, Comparison])[] = [
   ["process", processIsMember],
   ["ports", portsAreOwn],
   ["ids", oneIdOnEachNode],

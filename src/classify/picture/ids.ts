@@ -7,10 +7,10 @@ import type { AdviceText } from "../../model/advice/advice_text.ts";
 import { advise, adviseAll, adviseOn } from "../../model/advice/advise.ts";
 import { conditionOf } from "../../model/facts/member_process.ts";
 import type { NodeFacts, StatedId } from "../../model/facts/node.ts";
-import type { Row } from "./rows.ts";
+import type { Comparison } from "./rows.ts";
 
 /** A member that serves has proven its id, and a node without data that was never started has none yet. */
-export const oneIdOnEachNode: Row = ({ seen }, nodes) => {
+export const oneIdOnEachNode: Comparison = ({ seen }, nodes) => {
   const found = nodes.flatMap((facts) => {
     const { view, data, intent, statedIds = [] } = facts;
     const isUnused = data.state === "empty" && conditionOf(facts) === "stopped";

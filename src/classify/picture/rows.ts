@@ -7,44 +7,49 @@
 import type { AdviceText } from "../../model/advice/advice_text.ts";
 import { advise } from "../../model/advice/advise.ts";
 import { conditionOf } from "../../model/facts/member_process.ts";
-import type { NodeFacts } from "../../model/facts/node.ts";
-import { type Member, memberOn, memberText, neverStarted, voters } from "../../model/facts/observation.ts";
+import type { Identity, NodeFacts } from "../../model/facts/node.ts";
+import {
+  type Member,
+  memberOn,
+  memberText,
+  neverStarted,
+  type Observation,
+  voters,
+} from "../../model/facts/observation.ts";
 import { below, parseVersion } from "../../playbook/formats/version.ts";
 import type { Input } from "../input.ts";
 
 export type Picture = Pick<Input, "seen" | "target"> & { readonly judge: Pick<Input["judge"], "oldestPeer"> };
 
 /** `nodes` are those about which nothing can be concluded. */
-export interface Disagreement {
+interface Disagreement {
   readonly nodes: readonly string[];
   readonly evidence: string;
   readonly unblock: AdviceText;
 }
 
 /** `nodes`: the facts of the nodes that were checked, and that Quorate is not setting up. */
-export type Row = (picture: Picture, nodes: readonly NodeFacts[]) => readonly Disagreement[];
+export type Comparison = (picture: Picture, nodes: readonly NodeFacts[]) => readonly Disagreement[];
 
 /**
  * The process on a member's host has that member's ids. If the unit runs another cluster, S3 reports that, or a repair
  * replaces the package's default instance. So this is about a process that the unit has not started.
  */
-export const processIsMember: Row = ({ seen }, nodes) =>
-  nodes.flatMap(({ node, process, unit, view, data }) => {
-    const member = memberOn(seen, node);
+export const processIsMember: Comparison = ({ seen }, nodes) =>
+  nodes.flatMap((facts) => {
+    const { node, process, unit, view, data } = facts;
     const own = view?.identity ?? data.identity;
     const isOutsideUnit = process === "yes" && (unit.active === "inactive" || unit.active === "failed");
-    if (!isOutsideUnit || member === undefined || typeof own === "string") return [];
-    if (own.clusterId === seen.clusterId && own.memberId === member.id) return [];
-    const isAlone = view?.members?.length === 1 && own.clusterId !== seen.clusterId;
+    if (!isOutsideUnit || typeof own === "string") return [];
+    const isAlone = view?.members?.length === 1 || data.state === "pristine";
+    const member = memberOn(seen, node);
+    // Without a list, only a lone process is known to be the odd one.
+    const expected = member ? otherMember(seen, member, own) : isAlone && otherCluster(seen, node, own);
+    if (!expected) return [];
     return {
       nodes: [node],
-      evidence: `the member list of cluster ${seen.clusterId} has member ${member.id} on ${node}` +
-        `${
-          neverStarted(member) ? ", which has never started" : ""
-        }. But the process there, which no unit of the ` +
-        `service runs, is ${
-          isAlone ? "a cluster of its own: " : ""
-        }member ${own.memberId} of cluster ${own.clusterId}`,
+      evidence: `${expected}. But the process on ${node}, which no unit of the service runs, is ` +
+        `${isAlone ? "a cluster of its own: " : ""}member ${own.memberId} of cluster ${own.clusterId}`,
       unblock: advise(
         { findOut: `whether any client needs the process on ${node}` },
         { if: "none does", stop: "it" },
@@ -54,8 +59,23 @@ export const processIsMember: Row = ({ seen }, nodes) =>
     };
   });
 
+function otherMember({ clusterId }: Observation, member: Member, own: Identity): string | undefined {
+  if (own.clusterId === clusterId && own.memberId === member.id) return undefined;
+  const state = neverStarted(member) ? ", which has never started" : "";
+  return `the member list of cluster ${clusterId} has member ${member.id} on ${member.node}${state}`;
+}
+
+function otherCluster({ nodes }: Observation, node: string, own: Identity): string | undefined {
+  const others = Object.values(nodes).flatMap(({ node: name, data: { state, identity } }) =>
+    name !== node && state === "present" && typeof identity === "object" ? { name, ...identity } : []
+  );
+  const [clusterId, ...further] = new Set(others.map(({ clusterId }) => clusterId));
+  if (clusterId === undefined || clusterId === own.clusterId || further.length > 0) return undefined;
+  return `the data on ${others.map(({ name }) => name).join(", ")} belongs to cluster ${clusterId}`;
+}
+
 /** The ports of a member belong to its unit. Otherwise the member may run in another unit, on other data. */
-export const portsAreOwn: Row = ({ seen, target }, nodes) => {
+export const portsAreOwn: Comparison = ({ seen, target }, nodes) => {
   const found = nodes.flatMap((facts) => {
     const { node, process, connections, data, addresses } = facts;
     const host = target.desired.find(({ name }) => name === node);
@@ -89,7 +109,7 @@ export const portsAreOwn: Row = ({ seen, target }, nodes) => {
 };
 
 /** The versions of the members can work together. A healthy cluster has shown that they do. */
-export const versionsMix: Row = ({ seen, target, judge }, nodes) => {
+export const versionsMix: Comparison = ({ seen, target, judge }, nodes) => {
   const isHeld = seen.state === "held";
   if (isHeld && seen.members.every(({ health }) => health === "healthy")) return [];
   // While the cluster serves, the rules test the version of a stopped member before its start.
@@ -132,7 +152,7 @@ function isBelow(first: string, second: string | undefined): boolean {
 }
 
 /** A cluster that commits has a majority of its listed voters running. */
-export const majorityRuns: Row = ({ seen }) => {
+export const majorityRuns: Comparison = ({ seen }) => {
   // A read proves too little: a leader may answer it under a lease, seconds after its majority has gone.
   const commits = seen.members.some(({ health, node = "" }) =>
     health === "healthy" && seen.nodes[node]?.view?.durable === "yes"

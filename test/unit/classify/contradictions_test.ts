@@ -16,6 +16,7 @@ import {
   clusterId,
   down,
   empty,
+  holds,
   idOf,
   input,
   latch,
@@ -88,6 +89,13 @@ Deno.test("a process with other ids than the member's is not taken for the membe
   );
   assert.match(problem.unblock, /whether any client needs the process on n3/);
   assert.ok(spoilsConfig(state.seen, problem));
+});
+
+Deno.test("without a member list, a lone process is compared with the data of the other nodes", () => {
+  const ofCluster = (memberId: string) => ({ ...holds({ clusterId, memberId }), latch: "none" }) as const;
+  const state = stateWith({ n1: ofCluster("1"), n2: ofCluster("2"), n3: stray }, { state: "lost" });
+  const { evidence } = contradictionOf(readOnly({ ...state, seen: { ...state.seen, members: [] } }));
+  assert.match(evidence, /^the data on n1, n2 belongs to cluster c1a5.* on n3, .* is a cluster of its own/);
 });
 
 Deno.test("a member that was started by hand, and a package's default in the unit, are no contradiction", () => {

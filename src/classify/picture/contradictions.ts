@@ -15,7 +15,7 @@ import { afterStop } from "../advice/host_state.ts";
 import { UNKNOWN_LOSS } from "../advice/loss.ts";
 import { oneIdOnEachNode } from "./ids.ts";
 import {
-  type Comparison,
+  type FactCheck,
   majorityRuns,
   type Picture,
   portsAreOwn,
@@ -26,7 +26,7 @@ import {
 type About = Contradiction["reason"]["about"];
 
 /** The rows about single nodes come first, because they may explain the others. */
-const TABLE: readonly (readonly [About, Comparison])[] = [
+const TABLE: readonly (readonly [About, FactCheck])[] = [
   ["process", processIsMember],
   ["ports", portsAreOwn],
   ["ids", oneIdOnEachNode],

@@ -7,10 +7,10 @@ import type { AdviceText } from "../../model/advice/advice_text.ts";
 import { advise, adviseAll, adviseOn } from "../../model/advice/advise.ts";
 import { conditionOf } from "../../model/facts/member_process.ts";
 import type { NodeFacts, StatedId } from "../../model/facts/node.ts";
-import type { Comparison } from "./rows.ts";
+import type { FactCheck } from "./rows.ts";
 
 /** A member that serves has proven its id, and a node without data that was never started has none yet. */
-export const oneIdOnEachNode: Comparison = ({ seen }, nodes) => {
+export const oneIdOnEachNode: FactCheck = ({ seen }, nodes) => {
   const found = nodes.flatMap((facts) => {
     const { view, data, intent, statedIds = [] } = facts;
     const isUnused = data.state === "empty" && conditionOf(facts) === "stopped";
@@ -75,7 +75,9 @@ function adviceFor({ latch }: NodeFacts, stated: readonly StatedId[]): AdviceTex
   const proven = ofData[0] ?? recorded;
   const wrong = stated.filter(({ id }) => id !== proven?.id);
   const inAllLists = wrong.some(({ kind }) => kind === "list") &&
-    advise({ note: "all members need the same list" });
+    advise({ note: "all members need the same list" }, "but", {
+      doNot: ["give", "another id to a member that serves"],
+    });
   if (proven === undefined) {
     return advise({ decide: "which id is right" }, "and", { correct: "the other" }, ".", inAllLists);
   }

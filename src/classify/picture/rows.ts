@@ -29,13 +29,13 @@ interface Disagreement {
 }
 
 /** `nodes`: the facts of the nodes that were checked, and that Quorate is not setting up. */
-export type Comparison = (picture: Picture, nodes: readonly NodeFacts[]) => readonly Disagreement[];
+export type FactCheck = (picture: Picture, nodes: readonly NodeFacts[]) => readonly Disagreement[];
 
 /**
  * The process on a member's host has that member's ids. If the unit runs another cluster, S3 reports that, or a repair
  * replaces the package's default instance. So this is about a process that the unit has not started.
  */
-export const processIsMember: Comparison = ({ seen }, nodes) =>
+export const processIsMember: FactCheck = ({ seen }, nodes) =>
   nodes.flatMap((facts) => {
     const { node, process, unit, view, data } = facts;
     const own = view?.identity ?? data.identity;
@@ -75,7 +75,7 @@ function otherCluster({ nodes }: Observation, node: string, own: Identity): stri
 }
 
 /** The ports of a member belong to its unit. Otherwise the member may run in another unit, on other data. */
-export const portsAreOwn: Comparison = ({ seen, target }, nodes) => {
+export const portsAreOwn: FactCheck = ({ seen, target }, nodes) => {
   const found = nodes.flatMap((facts) => {
     const { node, process, connections, data, addresses } = facts;
     const host = target.desired.find(({ name }) => name === node);
@@ -109,7 +109,7 @@ export const portsAreOwn: Comparison = ({ seen, target }, nodes) => {
 };
 
 /** The versions of the members can work together. A healthy cluster has shown that they do. */
-export const versionsMix: Comparison = ({ seen, target, judge }, nodes) => {
+export const versionsMix: FactCheck = ({ seen, target, judge }, nodes) => {
   const isHeld = seen.state === "held";
   if (isHeld && seen.members.every(({ health }) => health === "healthy")) return [];
   // While the cluster serves, the rules test the version of a stopped member before its start.
@@ -152,7 +152,7 @@ function isBelow(first: string, second: string | undefined): boolean {
 }
 
 /** A cluster that commits has a majority of its listed voters running. */
-export const majorityRuns: Comparison = ({ seen }) => {
+export const majorityRuns: FactCheck = ({ seen }) => {
   // A read proves too little: a leader may answer it under a lease, seconds after its majority has gone.
   const commits = seen.members.some(({ health, node = "" }) =>
     health === "healthy" && seen.nodes[node]?.view?.durable === "yes"

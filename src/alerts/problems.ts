@@ -89,9 +89,13 @@ export function urgencyOfRun(summary: RunSummary): Urgency {
 function besideVerdict({ assessed, end }: RunSummary): readonly Refusal[] {
   if (assessed === undefined || end?.outcome === "quorumLost") return [];
   const ofVerdict = refusalsOf(assessed.assessment.verdict).map(keyOf);
-  return presentProblems(assessed.assessment).filter((refusal) =>
-    !ofVerdict.includes(keyOf(refusal)) || refusal.reason?.kind === "reachesNobody"
-  );
+  return presentProblems(assessed.assessment).filter((refusal) => {
+    const kind = refusal.reason?.kind;
+    // A failed step has its own alert.
+    if (kind === "triedJustNow" || kind === "triedInVain") return false;
+    // The hosts may have fallen silent during a change, whose failure has then ended the run.
+    return kind === "reachesNobody" || !ofVerdict.includes(keyOf(refusal));
+  });
 }
 
 function problemOfEnd(summary: RunSummary): readonly TrackedProblem[] {

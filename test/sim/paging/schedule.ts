@@ -57,9 +57,11 @@ class Schedule {
   constructor(readonly subject: Subject, seed: number) {
     const random = this.#random = new Random(seed);
     const { model, service, target } = subject;
-    const nodes = target.nodes.slice(0, random.pick([3, 3, 5]));
+    const desired = target.nodes.slice(0, random.pick([3, 3, 5]));
+    const spares = random.percent(30) ? target.nodes.slice(desired.length, desired.length + 1) : [];
     const alertAfterMs = random.pick([5_000, 120_000, 120_000, 300_000]) ?? 0;
-    this.#target = { ...target, nodes, desired: nodes, policy: { ...target.policy, alertAfterMs } };
+    const policy = { ...target.policy, alertAfterMs, replaceAfterMs: 90_000 };
+    this.#target = { ...target, nodes: [...desired, ...spares], desired, spares, policy };
     this.#limits = random.pick(LIMITS) ?? {};
     this.world = new World(random.fork(), target.nodes, model, model.versions[0] ?? "", service.dataDir);
     this.#pagers = generatedPagers(random);
@@ -85,14 +87,16 @@ class Schedule {
     }
   }
 
+  /** The hosts of the voters, which may include the spare. Without a quorum, there are none. */
   get #members(): readonly Host[] {
-    return this.#target.desired.map(({ name }) => this.world.host(name));
+    const { world } = this;
+    const voters = world.record()?.filter(({ role }) => role === "voter") ?? [];
+    return voters.map((voter) => world.host(world.nodeOf(voter)?.name ?? ""));
   }
 
   get #isHealthy(): boolean {
     const { world } = this;
-    const voters = world.record()?.filter(({ role }) => role === "voter") ?? [];
-    return voters.length === this.#members.length &&
+    return this.#members.length === this.#target.desired.length &&
       this.#members.every(({ name, peer, suspended }) =>
         peer?.ready && !suspended && world.cluster.leaderOf(peer) !== undefined && world.linked(MANAGER, name)
       );
@@ -107,7 +111,7 @@ class Schedule {
     const { alertAfterMs } = this.#target.policy;
     const [began, pagesBefore, failedBefore] = [world.time.now, this.#pageCount, this.#failedSteps];
     const fixes = injectFaults(world, this.#random, this.#members);
-    const keepsQuorum = fixes.length < this.#members.length / 2;
+    const keepsQuorum = fixes.length < this.#target.desired.length / 2;
     await world.settle(this.#random.int(1, this.#intervalMs));
     while (fixes.length > 1 && world.time.now - began <= LAST_FAULT_MS && world.violation === undefined) {
       await this.#run();
@@ -219,7 +223,7 @@ class Schedule {
     const onEvent = (happening: Happening): void => {
       if (happening.event === "stepFailed") this.#failedSteps++;
       if (happening.event === "changeStarted") {
-        startsMember = this.#members.some(({ name, process }) =>
+        startsMember = [...world.hosts.values()].some(({ name, process }) =>
           happening.subject.includes(name) && !process
         );
       }

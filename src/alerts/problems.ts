@@ -13,6 +13,7 @@ import { isAboutCutOff } from "../model/policy/cut_off_config.ts";
 import { isRefusal, keyOf, type Refusal } from "../model/problems/refusal.ts";
 import type { ReasonKind } from "../model/problems/reason.ts";
 import {
+  mayBeDown,
   mostUrgent,
   presentProblems,
   type Urgency,
@@ -46,6 +47,9 @@ export const quorumFingerprint = (service: string): string => hashOf([service, Q
 export const criticalFingerprints = (service: string): readonly string[] =>
   [QUORUM, "reachesNobody", "refusesWrites", "noService"].map((about) => hashOf([service, about]));
 
+/** Recorded like a problem for each channel with an open warning. A critical alert lists other problems, but opens none. */
+export const WARNED = "warned";
+
 /** A second check rules out a short fault of the management node's network. */
 const CONFIRM_MS = 20_000;
 
@@ -62,7 +66,7 @@ export function problemsOf(summary: RunSummary): readonly TrackedProblem[] {
   const isRefused = end.outcome === "refused" || end.outcome === "unfinished";
   // The config that looks cut off has its own incident, and the pause of an upgrade is reported as a change.
   const isOwn = (refusal: Refusal): boolean => !isAboutCutOff(refusal) && !isUpgradePause(refusal);
-  const isDown = assessed?.assessment.availability === "notServing";
+  const isDown = assessed !== undefined && mayBeDown(assessed.assessment);
   const decisive = (isRefused ? refusals : []).filter(isOwn).flatMap((refusal, at) => {
     const urgency = isDown && at === 0 ? "clientsAffected" : urgencyOfProblem(refusal);
     return tracked(service, refusal, urgency, isTransient(refusal, seen?.state === "held"));

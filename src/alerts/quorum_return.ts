@@ -7,7 +7,7 @@
 import type { AlertOptions } from "./alert_options.ts";
 import { type Alert, type AlertIncident, kindFor, only, type Transition, wasSent } from "./incident.ts";
 import { messageOf } from "./message.ts";
-import { criticalFingerprints, standingOf, type TrackedProblem } from "./problems.ts";
+import { criticalFingerprints, standingOf, type TrackedProblem, WARNED } from "./problems.ts";
 import type { RunSummary } from "./run_summary.ts";
 import { withMissed } from "./undelivered.ts";
 
@@ -31,12 +31,12 @@ export function withQuorumReturn(
   const returns = channels.filter((channel) => on(channel).includes("recovery")).flatMap(
     (channel): Alert[] => {
       const received = Object.keys(recorded.sent).filter((key) => wasSent(recorded, key, channel));
-      const resolves = received.filter((key) => critical.includes(key));
-      const fingerprint = resolves.at(-1);
+      const ended = received.filter((key) => critical.includes(key));
+      const fingerprint = ended.at(-1);
       if (fingerprint === undefined) return [];
       const remaining = due.filter((problem) => kindFor(on(channel), problem)).map(({ key }) => key);
-      // If the channel knows of no other problem, this is its only closing message.
-      const continues = remaining.length > 0 || received.length > resolves.length;
+      // Without another open alert, this is the channel's only closing message.
+      const continues = remaining.length > 0 || received.includes(WARNED);
       const about = { host, fingerprint, since: recorded.since, ...continues && { remaining } };
       const message = messageOf(
         "recovery",
@@ -44,14 +44,19 @@ export function withQuorumReturn(
         about,
         standingOf(due, summary),
       );
-      return [{ channel, message, reports: remaining, resolves }];
+      return [{
+        channel,
+        message,
+        reports: continues ? [...remaining, WARNED] : [],
+        resolves: continues ? ended : received,
+      }];
     },
   );
   const isReturning = (channel: string): boolean => returns.some((one) => one.channel === channel);
   // The return lists the hosts that were lost with the quorum. A new problem has an alert of its own.
-  const isNews = (key: string): boolean => !(key in recorded.sent);
+  const isNews = (key: string): boolean => key !== WARNED && !(key in recorded.sent);
   const others = alerts.filter(({ channel, reports }) => !isReturning(channel) || reports.some(isNews));
-  const open = returns.flatMap(({ resolves = [] }) => resolves)
+  const open = returns.flatMap(({ resolves = [] }) => resolves).filter((key) => critical.includes(key))
     .map((key) => [key, recorded.sent[key]?.filter(isReturning) ?? []] as const);
   const sent = { ...only(incident.sent, (key) => !critical.includes(key)), ...Object.fromEntries(open) };
   return { alerts: [...returns, ...others], incident: { ...incident, sent } };

@@ -57,7 +57,8 @@ export function changeSentences(
 /** The sentences with which a recovery alert begins. `isOnlyQuorum`: the quorum has returned, but the incident continues. */
 export function recoverySentences(summary: RunSummary, isOnlyQuorum: boolean): Sentences {
   const { done, outage } = summary;
-  const state = servesAgain(summary) || isOnlyQuorum ? "The cluster serves again" : "Resolved";
+  const isBack = servesAgain(summary) || isOnlyQuorum || (outage !== undefined && !matchesConfig(summary));
+  const state = isBack ? "The cluster serves again" : "Resolved";
   // Any other change may only have coincided with an operator's fix, so it gets no credit.
   const cures = done.filter((one) => isRecovery(one) || (one.case === "restart" && outage !== undefined));
   const others = done.filter((one) => !cures.includes(one));

@@ -35,6 +35,7 @@ import {
   quorumFingerprint,
   standingOf,
   type TrackedProblem,
+  WARNED,
 } from "./problems.ts";
 import { withQuorumReturn } from "./quorum_return.ts";
 import { withMissed } from "./undelivered.ts";
@@ -209,8 +210,13 @@ function raiseProblems(
   const known = ifOpen(before);
   const open = known === undefined
     ? newIncident(due.map(({ key }) => firstSeen[key] ?? time).sort()[0] ?? time)
-    : withoutGone(withoutFutureTimes(withDataKeys(known, due), time), keysOf(problems), time, isComplete);
-  const freeSlots = MAX_PROBLEMS - Object.keys(open.sent).length;
+    : withoutGone(
+      withoutFutureTimes(withDataKeys(known, due), time),
+      [...keysOf(problems), WARNED],
+      time,
+      isComplete,
+    );
+  const freeSlots = MAX_PROBLEMS - Object.keys(open.sent).filter((key) => key !== WARNED).length;
   const added = due.filter(({ key }) => open.sent[key] === undefined)
     .filter(({ isCritical }, index) => isCritical || index < freeSlots);
   const sent = {
@@ -234,7 +240,7 @@ function raiseProblems(
       return {
         channel,
         message: messageOf(kind, whole, about, standingOf(listed, summary), isFollowUp ? problem : undefined),
-        reports: listed.map(({ key }) => key),
+        reports: [...listed.map(({ key }) => key), ...about.severity === undefined ? [WARNED] : []],
       };
     },
   );

@@ -72,8 +72,8 @@ const bugs: readonly Mutant[] = [
     "a returned quorum is followed by a second end",
     ENDS_ONCE,
     "alerts/quorum_return",
-    "reports: remaining,",
-    'reports: ["open"],',
+    "remaining.length > 0 || received.includes(WARNED)",
+    "true",
   ),
   bug(
     "every change is credited with the end",

@@ -10,6 +10,17 @@ import type { Observation } from "../../model/facts/observation.ts";
 import { quorumOf } from "../../model/quorum/quorum.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";
 import { SEE_STATUS } from "../../model/advice/usual_advice.ts";
+import type { Input } from "../input.ts";
+
+/**
+ * Whether the state of an existing cluster is unknown, and the hosts that answer are too few for a quorum. A spare may
+ * answer although every member is dead.
+ */
+export function isMostlySilent({ seen, target: { desired, policy }, memory }: Input): boolean {
+  if (seen.state !== "unknown" || (memory.clusterId === undefined && !policy.existing)) return false;
+  const answering = desired.filter(({ name }) => seen.nodes[name]?.trouble?.code !== "unreachable");
+  return answering.length < quorumOf(desired.length, 0).needed;
+}
 
 /** The report of a lost quorum. Undefined if the quorum is held, or if its loss is not proven (S24). */
 export function outageOf(seen: Observation, verdict: Verdict): Refusal | undefined {

@@ -30,6 +30,8 @@ export interface Assessment {
   readonly ways: readonly Way[];
   /** The report of the outage. Set whenever the quorum is proven lost, even if `apply` can start the members again. */
   readonly outage?: Refusal | undefined;
+  /** The state is unknown, because too many hosts are silent. They may have taken the quorum with them. */
+  readonly isMostlySilent?: boolean;
   /** The problems that exist whatever the verdict is: alarms, hosts that cannot be managed, and expiring certificates. */
   readonly standing: readonly Refusal[];
   /** Why the pending change failed at its last try. */

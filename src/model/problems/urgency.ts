@@ -33,8 +33,8 @@ export interface AssessedService {
 
 /** The urgency of a service: that of its worst problem. */
 export function urgencyOf({ assessment, protections = [], readiness }: AssessedService): Urgency {
-  const { availability, outage, verdict, lastFailure } = assessment;
-  if (outage !== undefined || availability === "notServing") return "clientsAffected";
+  const { verdict, lastFailure } = assessment;
+  if (mayBeDown(assessment)) return "clientsAffected";
   const isFailing = lastFailure !== undefined && verdict.kind !== "steady";
   // Nothing shows why a running member does not serve, so its restart may not help.
   const isAttempt = verdict.kind === "change" && verdict.change.case === "repairCrashed" &&
@@ -47,6 +47,10 @@ export function urgencyOf({ assessment, protections = [], readiness }: AssessedS
     hasWork(verdict) ? "automatic" : "none",
   ]);
 }
+
+/** Whether the state shows that clients get no service, or may get none, whatever the problems are. */
+export const mayBeDown = ({ availability, outage, isMostlySilent = false }: Assessment): boolean =>
+  outage !== undefined || availability === "notServing" || isMostlySilent;
 
 /** The problems that count for the urgency. */
 export function presentProblems(

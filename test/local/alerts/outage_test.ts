@@ -121,7 +121,7 @@ Deno.test("the return of the quorum is reported while the run still waits for so
   run.at(8, held);
   await run.pass();
   assert.deepEqual([m.kinds(), m.metric("quorate_quorum_held")], [["quorumLost", "recovery"], "1"]);
-  assert.match(m.sent[1]?.text ?? "", /Resolved\. The quorum was lost for at least 8\.0s/);
+  assert.match(m.sent[1]?.text ?? "", /serves again\. The quorum was lost for at least 8\.0s/);
   await run.end(500, "unfinished");
   assert.equal(m.sent.length, 2);
 });

@@ -256,7 +256,7 @@ Deno.test("the alert record stays bounded if a refusal's text changes in every r
   );
   const { sent, left } = alertsIn(letters, webhook);
   assert.equal(sent.length, 20);
-  assert.equal(Object.keys(left?.sent ?? {}).length, 20);
+  assert.equal(Object.keys(left?.sent ?? {}).length, 21, "the problems, and the mark of the warning");
 });
 
 // ---- hosts and the manager's own network --------------------------------------------------------------------------

@@ -30,7 +30,7 @@ import { afterFailedRestart, afterLatches } from "./future.ts";
 import type { Input } from "../input.ts";
 import { neverHadQuorum } from "../no_quorum/never_formed.ts";
 import { objectionsTo } from "../objections.ts";
-import { outageOf } from "../no_quorum/outage.ts";
+import { isMostlySilent, outageOf } from "../no_quorum/outage.ts";
 import { outdatedConfig } from "./outdated_config.ts";
 import { isRoutine, problemBehind } from "./pending.ts";
 import { slowProblems } from "./slow_members.ts";
@@ -115,6 +115,7 @@ export function assessVerdict(input: Input, checked: Verdict, background: Examin
     warnings: warnings.map((warning) => judgeAdvice(input, warning)),
     ways: waysOf({ ...decisive, problems, failedTests: known.length > 0 ? [] : tested, background }),
     outage: outageOf(seen, checked),
+    isMostlySilent: isMostlySilent(input),
     standing: [...decisions, ...standingProblems(input), ...obstacles],
     lastFailure: remembered ?? failure,
   });

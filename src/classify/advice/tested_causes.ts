@@ -21,6 +21,7 @@ export function testedCauses(
 ): readonly FailedTest[] {
   // No cure joins two clusters. The operator first has to choose one.
   if (problem === undefined || isSplit(problem)) return [];
+  if (input.seen.foreignData?.some(({ node }) => nodesOf(problem).includes(node))) return [];
   const explainsProblem = (cause: Problem): boolean =>
     input.seen.state !== "held" || nodesOf(problem).some((node) => nodesOf(cause).includes(node));
   return unmet.filter(explainsProblem).map((cause) => withCaution(input, cause));

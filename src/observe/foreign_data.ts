@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { confirmationOf, type ForeignData } from "../model/facts/foreign_data.ts";
+import { confirmationOf } from "../model/facts/foreign_data.ts";
 import type { NodeFacts, RecordedMember } from "../model/facts/node.ts";
-import { formerClusters, type Observation, voters } from "../model/facts/observation.ts";
+import { type ForeignData, formerClusters, type Observation, voters } from "../model/facts/observation.ts";
 import { hasTrustedList } from "../model/quorum/member_lists.ts";
 import { keepsForeignData } from "../rules/data/s15_foreign_data.ts";
 import { asImpostor } from "./joiners.ts";

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { countersText, type ForeignData, foreignDataText } from "../model/facts/foreign_data.ts";
+import { countersText, foreignDataText } from "../model/facts/foreign_data.ts";
 import type { HostNode } from "../model/facts/node.ts";
-import { memberOn, memberText, voters } from "../model/facts/observation.ts";
+import { type ForeignData, memberOn, memberText, voters } from "../model/facts/observation.ts";
 import { isLoopbackAddress } from "../playbook/formats/ip_address.ts";
 import { hang, type Line } from "./lines.ts";
 

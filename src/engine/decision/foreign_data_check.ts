@@ -4,7 +4,8 @@
  * @module
  */
 import { rebuildsForeignData } from "../../classify/repairs/foreign_data.ts";
-import { type ForeignData, foreignDataOn } from "../../model/facts/foreign_data.ts";
+import { foreignDataOn } from "../../model/facts/foreign_data.ts";
+import type { ForeignData } from "../../model/facts/observation.ts";
 import type { ServiceRun } from "../outside.ts";
 import { viewOf } from "../view/view.ts";
 import { Decider } from "./decider.ts";

@@ -1,33 +1,10 @@
 /**
- * The data of another cluster on one node, beside a cluster that holds its quorum without that node.
+ * Looks up and describes the data of another cluster on a node.
  *
  * @module
  */
 import type { Position } from "../history/position.ts";
-import type { NodeFacts } from "./node.ts";
-import type { Observation } from "./observation.ts";
-import type { Refusal } from "../problems/refusal.ts";
-
-export interface ForeignData {
-  readonly node: string;
-  /** What the node has reported. */
-  readonly facts: NodeFacts;
-  /** Undefined if the data names no cluster, like that of a standalone ZooKeeper server. */
-  readonly clusterId: string | undefined;
-  /** Whether the other cluster answers clients now. */
-  readonly serves: boolean;
-  /** Whether the data is proven never to have been in a quorum. */
-  readonly neverJoined: boolean;
-  /** The names of the other members in its list. Undefined if the list is unknown. */
-  readonly otherMembers: readonly string[] | undefined;
-  /** What the data has committed, and what this cluster has. Each is empty if it is unknown. */
-  readonly position: Position;
-  readonly clusterPosition: Position;
-  /** Why the data must stay (S15). */
-  readonly objection: Refusal | undefined;
-  /** The observation in which the node counts as one that has lost its data. */
-  readonly without: Observation;
-}
+import type { ForeignData, Observation } from "./observation.ts";
 
 export const foreignDataOn = (seen: Observation, node: string | undefined): ForeignData | undefined =>
   seen.foreignData?.find((one) => one.node === node);

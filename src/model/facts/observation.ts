@@ -15,7 +15,7 @@ import type { BlockedPath, Path } from "../network/network.ts";
 import type { HostNode, Latch, NodeFacts, Notice } from "./node.ts";
 import type { Replacement, UnlistedCluster } from "../history/old_cluster.ts";
 import type { StoredBackups } from "../history/stored_backups.ts";
-import type { PositionRecord, Rollback } from "../history/position.ts";
+import type { Position, PositionRecord, Rollback } from "../history/position.ts";
 import type { Stall } from "./proof.ts";
 import type { Quorum } from "../quorum/quorum.ts";
 import type { Refusal } from "../problems/refusal.ts";
@@ -23,7 +23,6 @@ import type { Risk } from "../problems/risk.ts";
 import type { ConfiguredSettings, SettingsRecord, WrittenSetting } from "../settings/settings.ts";
 import type { Counters, Stability } from "./stability.ts";
 import type { ClientRecord } from "../network/clients.ts";
-import type { ForeignData } from "./foreign_data.ts";
 import type { Member } from "./member.ts";
 
 export type { Member };
@@ -85,6 +84,28 @@ export interface Observation {
   readonly backups?: BackupStatus;
   /** The snapshots and backup copies. Only reports and recoveries list them, and only if the cluster does not serve. */
   readonly storedBackups?: StoredBackups;
+}
+
+/** The data of another cluster on one node, beside a cluster that holds its quorum without that node. */
+export interface ForeignData {
+  readonly node: string;
+  /** What the node has reported. */
+  readonly facts: NodeFacts;
+  /** Undefined if the data names no cluster, like that of a standalone ZooKeeper server. */
+  readonly clusterId: string | undefined;
+  /** Whether the other cluster answers clients now. */
+  readonly serves: boolean;
+  /** Whether the data is proven never to have been in a quorum. */
+  readonly neverJoined: boolean;
+  /** The names of the other members in its list. Undefined if the list is unknown. */
+  readonly otherMembers: readonly string[] | undefined;
+  /** What the data has committed, and what this cluster has. Each is empty if it is unknown. */
+  readonly position: Position;
+  readonly clusterPosition: Position;
+  /** Why the data must stay (S15). */
+  readonly objection: Refusal | undefined;
+  /** The observation in which the node counts as one that has lost its data. */
+  readonly without: Observation;
 }
 
 export type SettingsState = Pick<Observation, "configured" | "settingsWait">;

@@ -28,9 +28,9 @@
  */
 import { whoseData } from "../../model/advice/decision.ts";
 import { LEAVE_SERVICE } from "../../model/advice/usual_advice.ts";
-import { type ForeignData, foreignDataText } from "../../model/facts/foreign_data.ts";
+import { foreignDataText } from "../../model/facts/foreign_data.ts";
 import { type NodeFacts, runsWithoutData } from "../../model/facts/node.ts";
-import { memberOn, originalClusters, voters } from "../../model/facts/observation.ts";
+import { type ForeignData, memberOn, originalClusters, voters } from "../../model/facts/observation.ts";
 import { isCounter } from "../../model/history/position.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";
 import type { RuleInput } from "../rule.ts";

@@ -4,11 +4,14 @@ groups:
   - name: quorate
     rules:
       - alert: QuorateQuorumLost
-        expr: quorate_quorum_held == 0
+        expr: >-
+          quorate_quorum_held == 0
+          or max without (urgency) (quorate_urgency{urgency="clientsAffected"} == 1)
+          unless quorate_writes_refused == 1
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.service }} has lost its quorum, or no host answers. Run `quorate status`."
+          summary: "{{ $labels.service }} has lost its quorum, or may have. Run `quorate status`."
       - alert: QuorateWritesRefused
         expr: quorate_writes_refused == 1
         labels: { severity: critical }
@@ -40,8 +43,8 @@ groups:
         annotations:
           summary: "A change of {{ $labels.service }} keeps failing. Run `quorate journal`."
       - alert: QuorateChangeBlocked
-        # S23 is a pause that the config asks for.
-        expr: quorate_refused{rule!="S23"} == 1
+        # A pause within its time does not count, because it needs no operator.
+        expr: quorate_refused == 1
         for: 15m
         labels: { severity: warning }
         annotations:

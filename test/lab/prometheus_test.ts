@@ -114,6 +114,9 @@ furtherTest("each Prometheus rule fires for its problem and for no other", async
     unblock: "",
     reason: { kind: "refusesWrites", alarm: "NOSPACE" },
   } as const;
+  const refusedEnd = { ...end, outcome: "refused" } as const;
+  const pause = { rule: "S23", evidence: "", unblock: "", reason: { kind: "paused" } } as const;
+  const unknown = { ...pause, rule: "S24", reason: { kind: "quorumUnknown", nodes: ["n1"] } } as const;
   const cases: readonly (readonly [readonly Happening[] | undefined, readonly string[], stalled?: true])[] = [
     [runs.steady, []],
     [runs.steady, ["QuorateNotRunning"], true],
@@ -131,7 +134,12 @@ furtherTest("each Prometheus rule fires for its problem and for no other", async
     [[{ ...seen, manageable: { n1: false } }, end], ["QuorateHostUnmanageable"]],
     [[{ ...seen, expiries: { n1: { ca: 86_400_000 } } }, end], ["QuorateCertificateExpiring"]],
     [[{ ...seen, expiries: { n1: { ca: 4e12 } } }, end], []],
-    [[seen, { event: "refused", refusals: [{ rule: "S23", evidence: "", unblock: "" }] }, end], []],
+    [[seen, { event: "refused", refusals: [{ ...pause, actionable: false }] }, refusedEnd], []],
+    [[seen, { event: "refused", refusals: [pause] }, refusedEnd], ["QuorateChangeBlocked"]],
+    [[{ ...seen, state: "unknown" }, { event: "refused", refusals: [unknown] }, refusedEnd], [
+      "QuorateChangeBlocked",
+      "QuorateQuorumLost",
+    ]],
   ];
   const testOf = (series: ReturnType<typeof seriesOf>, firing: readonly string[]) => ({
     interval: "1m",

@@ -27,6 +27,10 @@ Deno.test("alerts and exit codes are as urgent as the true state, and each alert
   for (const count of COUNTS) assert.ok(sum(played, count) > 0, count);
 });
 
+Deno.test("dead members are an outage with one end, although their spare answers", async () => {
+  await allHold(playPaging, subjects.etcd(), [40, 61]);
+});
+
 const bug = (name: string, invariant: string, file: string, find: string, plant: string): Mutant => (
   { name, invariant, edits: [{ file: `src/${file}.ts`, find, plant }] }
 );

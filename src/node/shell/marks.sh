@@ -122,7 +122,7 @@ quorate_holds() (
 	ids=$("$read_ids" "$dir")
 	status=$?
 	case $status/$ids/ in
-	1/*) quorate_fail "there is no data in $dir: is a disk not mounted?" ;;
+	1/*) quorate_fail "there is no data in $dir" ;;
 	0/*\ blank/) quorate_fail "the log in $dir holds nothing: is a disk not mounted?" ;;
 	0/*\ "$member"[/\ ]*) ;;
 	2/* | 3/*) ;;

@@ -29,5 +29,5 @@ Deno.test("an empty folder, as a disk that is not mounted leaves it, is never la
   host.write("data/member/wal.tmp/x", new Uint8Array());
   const { code, err } = await holds(host, member);
   assert.equal(code, 1);
-  assert.match(err, /is a disk not mounted/);
+  assert.match(err, /there is no data in/);
 });

@@ -58,13 +58,14 @@ function foreignDataIn(facts: NodeFacts, { observeWith, isAt }: Comparison): For
   const hasQuorum = view !== undefined && hasTrustedList(view);
   const list = view?.members ?? storedMembers;
   const hasOtherId = clusterId !== undefined && clusterId !== without.clusterId;
-  const servesApart = hasQuorum &&
-    !list?.some((member) => isServingMember(member) || serving.some(({ id }) => id === member.id));
+  const identity = view?.identity ?? data.identity;
+  const others = list?.filter(({ id }) => typeof identity === "string" || id !== identity.memberId);
+  // Its own id proves nothing: every ZooKeeper ensemble has a server 1.
+  const servesApart = hasQuorum && !list?.some(isServingMember) &&
+    !others?.some((other) => serving.some(({ id }) => id === other.id));
   const serves = isStandalone(facts) || hasQuorum;
   if (!hasOtherId && !servesApart && !isStandalone(facts)) return undefined;
 
-  const identity = view?.identity ?? data.identity;
-  const others = list?.filter(({ id }) => typeof identity === "string" || id !== identity.memberId);
   const found = {
     node,
     facts,

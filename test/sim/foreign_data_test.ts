@@ -16,7 +16,7 @@ import { World } from "../../src/sim/world.ts";
 import { applyIn, finished, newRun, switchOn } from "./runs.ts";
 import { subjects } from "./subject.ts";
 
-const SEEDS = Number(Deno.args.find((arg) => /^\d+$/.test(arg)) ?? 12);
+const SEEDS = Number(Deno.args.find((arg) => /^\d+$/.test(arg)) ?? 15);
 /** Each seed has one of these. The first six must keep the data in place. */
 const KINDS = [
   "has a second member",
@@ -115,7 +115,11 @@ async function play(subject: SimulatedService, seed: number): Promise<void> {
     "has a second member": () => host.ownCluster = { ...own, hasOtherMember: true },
     "is ahead": () => host.ownCluster = { ...own, position: 2 ** 50 },
     "has no position": () => host.ownCluster = { ...own, position: "unknown" },
-    "has no quorum beside it": loseQuorum,
+    // Without that report, the only server with the cluster's id would look like a rollback (S32).
+    "has no quorum beside it": () => {
+      host.ownCluster = { ...own, alwaysAlone: true };
+      loseQuorum();
+    },
     "is the original of a copy": () => peer.marks.set("latch", copyRecord),
     "restarts": () => host.turn++,
   };

@@ -17,6 +17,8 @@ export interface OwnCluster {
   readonly position?: number | "unknown";
   /** Its list has a second member, on a host outside the config. */
   readonly hasOtherMember?: boolean;
+  /** It reports that it has never had another member, as etcd and Kafka do. */
+  readonly alwaysAlone?: true;
 }
 
 /** Starts the host's own cluster in place of a member, if its settings or its data lead to that. `disk` is the opened data. */
@@ -61,6 +63,7 @@ export function withOwnCluster(world: World, host: Host, facts: NodeFacts): Node
       linearizable: "yes",
       local: "yes",
       members: [{ id, name: node.name, role: "voter", ...urls }, ...ownCluster.hasOtherMember ? [other] : []],
+      ...ownCluster.alwaysAlone && { alwaysAlone: true },
       leaderId: id,
       role: "voter",
       term: 1n,

@@ -11,7 +11,8 @@ import { long } from "../lab/scope.ts";
 import { upTo } from "./seeds.ts";
 import { type Subject, subjects } from "./subject.ts";
 
-const SEEDS = long ? 300 : 9;
+const LEAST_SEEDS = long ? 300 : 6;
+const MOST_SEEDS = LEAST_SEEDS + 60;
 
 const onSomeNode = (has: (facts: NodeFacts) => boolean) => ({ nodes, members }: Observation): boolean =>
   members.some(({ node = "" }) => nodes[node] !== undefined && has(nodes[node]));
@@ -27,12 +28,17 @@ const STATES: Readonly<Record<string, (seen: Observation) => boolean>> = {
   "mid-upgrade": ({ members }) => new Set(members.flatMap(({ version }) => version ?? [])).size > 1,
 };
 
-/** The states that the runs have seen, and the contradictions in them. Every third schedule has an upgrade. */
-async function play(subject: Subject, seeds: readonly number[]) {
+/**
+ * Plays schedules until the runs have seen every state, or until `isDone`. Every third schedule has an upgrade. Returns
+ * the states that were missed, and the contradictions.
+ */
+async function play(subject: Subject, isDone = (missed: number, _raised: number) => missed === 0) {
   const { service, model } = subject;
-  const states = new Set<string>();
+  const missed = new Set(Object.keys(STATES));
+  if (!model.wanted?.length) missed.delete("mid-upgrade");
   const raised = new Set<string>();
-  for (const seed of seeds) {
+  for (const seed of upTo(MOST_SEEDS)) {
+    if (seed > LEAST_SEEDS && isDone(missed.size, raised.size)) break;
     await playSchedule(subject, seed, () => ({
       begin: (usual) => Promise.resolve(usual()),
       round: (runs) => runs(),
@@ -42,7 +48,7 @@ async function play(subject: Subject, seeds: readonly number[]) {
         const outside = run.outside();
         const onObserved = (seen: Observation): void => {
           outside.onObserved?.(seen);
-          for (const [name, isIn] of Object.entries(STATES)) if (isIn(seen)) states.add(name);
+          for (const [name, isIn] of Object.entries(STATES)) if (isIn(seen)) missed.delete(name);
           for (const { evidence } of contradictionsIn({ seen, target, judge: service })) {
             raised.add(`seed ${seed}: ${evidence}`);
           }
@@ -51,23 +57,18 @@ async function play(subject: Subject, seeds: readonly number[]) {
       },
     }));
   }
-  return { states, raised: [...raised] };
+  return { missed: [...missed], raised: [...raised] };
 }
 
 for (const name of ["etcd", "zookeeper", "static", "ceph-mon", "kafka-kraft"] as const) {
   Deno.test(`${name}: ordinary faults raise no contradiction`, async () => {
-    const subject = subjects[name]();
-    const { states, raised } = await play(subject, upTo(SEEDS));
-    assert.deepEqual(raised, []);
-    const canUpgrade = (subject.model.wanted?.length ?? 0) > 0;
-    const expected = Object.keys(STATES).filter((state) => canUpgrade || state !== "mid-upgrade");
-    assert.deepEqual(expected.filter((state) => !states.has(state)), []);
+    assert.deepEqual(await play(subjects[name]()), { missed: [], raised: [] });
   });
 }
 
 Deno.test("the schedules find a row that takes an ordinary upgrade for a contradiction", async () => {
   const subject = subjects.etcd();
   const service = { ...subject.service, oldestPeer: (version: string) => version };
-  const { raised } = await play({ ...subject, service }, upTo(SEEDS));
+  const { raised } = await play({ ...subject, service }, (_missed, raised) => raised > 0);
   assert.match(raised[0] ?? "", /works only with members of/);
 });

@@ -69,7 +69,7 @@ emptyFolder.test("exit code 5 for a busy lock neither opens nor resolves an inci
   assert.deepEqual(signalled(), ["", null]);
   assert.equal((await run("apply")).code, HAD_ITS_TURN);
   const open = signalled();
-  assert.match(String(open), /"kind":"refusal".*quorate_refused/s);
+  assert.match(String(open), /"kind":"quorumLost".*quorate_refused/s);
   await busyRun();
   assert.deepEqual(signalled(), open);
   await run("apply");

@@ -50,7 +50,7 @@ emptyFolder.test("a named receiver gets all kinds of alerts, whatever the top-le
   await write("quorate.yaml", config("command: [/bin/true], on: [change]"));
   assert.equal((await run("validate")).err, "");
   await run("apply");
-  assert.equal(JSON.parse(await Deno.readTextFile(`${dir}/paged`)).kind, "refusal");
+  assert.equal(JSON.parse(await Deno.readTextFile(`${dir}/paged`)).kind, "quorumLost");
   await write("quorate.yaml", config("on: [change]"));
   assert.match((await run("validate")).err, /warning: on has no effect/);
 });

@@ -32,7 +32,7 @@ const STATES: Readonly<Record<string, (seen: Observation) => boolean>> = {
  * Plays schedules until the runs have seen every state, or until `isDone`. Every third schedule has an upgrade. Returns
  * the states that were missed, and the contradictions.
  */
-async function play(subject: Subject, isDone = (missed: number, _raised: number) => missed === 0) {
+async function play(subject: Subject, isDone = (missed: number, _raised: number): boolean => missed === 0) {
   const { service, model } = subject;
   const missed = new Set(Object.keys(STATES));
   if (!model.wanted?.length) missed.delete("mid-upgrade");

@@ -6,7 +6,7 @@
  */
 import { advise } from "../../model/advice/advise.ts";
 import type { Assessment } from "../../model/problems/assessment.ts";
-import { isContradiction, isOnlyAbout } from "../../model/problems/contradiction.ts";
+import { isContradiction } from "../../model/problems/contradiction.ts";
 import { withCaution } from "../../model/advice/manual_work.ts";
 import { conditionOf, mayRunElsewhere } from "../../model/facts/member_process.ts";
 import type { NodeFacts } from "../../model/facts/node.ts";
@@ -66,26 +66,23 @@ export function assessUnmanaged(
   const { availability = "unknown", problems = [] } = isComplete ? assess(input) : {};
   const contradictions = distinct([...obstacles, ...problems].filter(isContradiction));
   const doubted = contradictions.flatMap(nodesOf);
-  const judged = obstacles.filter((obstacle) => !isContradiction(obstacle) && !isOnlyAbout(doubted, obstacle))
-    .map((obstacle) => isComplete ? assessRemark(input, obstacle) : withCaution(obstacle));
   const down = input === undefined ? [] : membersDown(input.seen, [...missed, ...doubted]);
-  const [next] = contradictions.map((one) => ({ ...one, remedies: [{ do: "again", args: [] }] as const }));
-  if (next !== undefined) {
-    return { availability, problems: [...contradictions, ...down], next, later: judged };
+  const [decision] = contradictions.map((one) => ({
+    ...one,
+    remedies: [{ do: "again", args: [] }] as const,
+  }));
+  // The other obstacles were read from the same facts, so they wait for the next search.
+  if (decision !== undefined) {
+    return { availability, problems: [...contradictions, ...down], next: decision, later: [] };
   }
-  return { availability, ...ranked(judged, down, input, unmet) };
-}
-
-function ranked(
-  judged: readonly SetupObstacle[],
-  down: readonly AdvisedProblem[],
-  input: Input | undefined,
-  unmet: readonly FailedTest[],
-): Omit<Unmanaged, "availability"> {
+  const judged = obstacles.map((obstacle) =>
+    isComplete ? assessRemark(input, obstacle) : withCaution(obstacle)
+  );
   const urgent = judged.find(({ comesFirst }) => comesFirst) ?? (down.length === 0 ? judged[0] : undefined);
   const causes = input === undefined || down.length === 0 ? [] : causesOf(input, down, unmet);
   const next = urgent ?? causes.find(({ unblock }) => unblock !== undefined) ?? down[0];
   return {
+    availability,
     ...causes.length > 0 && { causes },
     problems: urgent === undefined ? down : [...down, urgent],
     next: next && input ? withStop(input.seen, next, down) : next,

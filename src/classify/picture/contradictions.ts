@@ -8,7 +8,7 @@
  */
 import type { Way } from "../../model/advice/way.ts";
 import type { Assessment, Warning } from "../../model/problems/assessment.ts";
-import { type Contradiction, isOnlyAbout } from "../../model/problems/contradiction.ts";
+import type { Contradiction } from "../../model/problems/contradiction.ts";
 import { nodesOf, type Problem } from "../../model/problems/problem.ts";
 import { caseTraits, type Verdict } from "../../model/runs/change.ts";
 import { afterStop } from "../advice/host_state.ts";
@@ -34,14 +34,18 @@ const TABLE: readonly (readonly [About, FactCheck])[] = [
   ["majority", majorityRuns],
 ];
 
-/** The rows that fail. The rows about single nodes skip a node that the pending change sets up again. */
+/** The rows that fail. */
 export function contradictionsIn(picture: Picture, verdict?: Verdict): readonly Contradiction[] {
   const { seen } = picture;
-  const nodes = Object.values(seen.nodes).filter(({ node, reached, fenced, joining }) =>
-    reached && fenced !== "yes" && !joining && node !== nodeToSetUp(verdict)
+  const checked = Object.values(seen.nodes).filter(({ reached }) => reached);
+  const settled = checked.filter(({ node, fenced, joining }) =>
+    fenced !== "yes" && !joining && node !== nodeToSetUp(verdict)
   );
+  // Setting a node up replaces its process and its ids, but never stops another program.
   return TABLE.flatMap(([about, row]) =>
-    row(picture, nodes).map(({ nodes, evidence, unblock }): Contradiction => ({
+    row(picture, about === "ports" ? checked : settled).map((
+      { nodes, evidence, unblock },
+    ): Contradiction => ({
       rule: "node",
       evidence,
       unblock: afterStop(seen, unblock, nodes.map((node) => ({ kind: "hostSetting", node }))),
@@ -69,7 +73,8 @@ export function withContradictions<Found extends Findings>(picture: Picture, fou
   const contradictions = contradictionsIn(picture, found.verdict);
   if (contradictions.length === 0) return found;
   const doubted = contradictions.flatMap(nodesOf);
-  const isDerived = (problem: Problem): boolean => isOnlyAbout(doubted, problem);
+  const isDerived = (problem: Problem): boolean =>
+    nodesOf(problem).length > 0 && nodesOf(problem).every((node) => doubted.includes(node));
   // Without a quorum, every way out counts the members, so it depends on all of them.
   const isCounted = picture.seen.state !== "held" || contradictions.some(isOfCluster);
   const isIndependent = (way: Way): boolean => {

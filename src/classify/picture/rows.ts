@@ -28,7 +28,7 @@ interface Disagreement {
   readonly unblock: AdviceText;
 }
 
-/** `nodes`: the facts of the nodes that were checked, and that Quorate is not setting up. */
+/** `nodes`: the facts of the nodes to test. */
 export type FactCheck = (picture: Picture, nodes: readonly NodeFacts[]) => readonly Disagreement[];
 
 /**

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Observation } from "../facts/observation.ts";
-import { nodesOf, type Problem } from "./problem.ts";
+import type { Problem } from "./problem.ts";
 import type { Reason } from "./reason.ts";
 import type { Refusal } from "./refusal.ts";
 
@@ -17,7 +17,3 @@ export const isContradiction = (problem: Problem): problem is Contradiction =>
 /** Whether a config that is generated now would contain the doubtful fact. A quorum's member list has the ids. */
 export const spoilsConfig = ({ state }: Observation, { reason: { about } }: Contradiction): boolean =>
   about !== "versions" && (about !== "ids" || state !== "held");
-
-/** Whether the problem concerns only these nodes. */
-export const isOnlyAbout = (nodes: readonly string[], problem: Problem): boolean =>
-  nodesOf(problem).length > 0 && nodesOf(problem).every((node) => nodes.includes(node));

@@ -142,6 +142,12 @@ Deno.test("an idle unit is not trusted over an occupied port", () => {
   );
 });
 
+Deno.test("a pending join does not hide the program that has its port", () => {
+  const [node = assert.fail()] = three.nodes.slice(2);
+  const state = stateWith({ n3: { ...heldAt("127.0.0.1"), ...empty } });
+  assert.equal(contradictionsIn(state, { kind: "change", change: { case: "add", node } }).length, 1);
+});
+
 Deno.test("a listener at another address counts only on loopback, and beside no data", () => {
   const found = (facts: Partial<NodeFacts>): number => contradictionsIn(stateWith({ n3: facts })).length;
   assert.deepEqual(["10.0.0.3", "10.0.0.99", "127.0.0.1"].map(heldAt).map(found), [1, 0, 0]);
@@ -204,7 +210,6 @@ Deno.test("a renumbered list is not taken for lost addresses, and spoils a confi
 
   const obstacle = {
     kind: "stop",
-    nodes: ["n2"],
     evidence: "its own line is odd",
     unblock: "edit it",
   } as const;

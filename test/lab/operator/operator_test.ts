@@ -79,7 +79,7 @@ async function failuresOf(
       await site.onEach(() => command).catch(() => failures.push(command));
       continue;
     }
-    const { code, screen } = await type(site, shell, command);
+    const { code, screen } = await type(site, shell, command.replace("--from HOST", "--from n2 --from n3"));
     // The exit code of a report describes the cluster.
     const hasReported = /^quorate (audit|init) /.test(command) && code !== 1 && TITLE.test(screen);
     if (code !== 0 && !hasReported) failures.push(command);

@@ -34,6 +34,8 @@ export const statePaths = (dir: string) => ({
   published: join(dir, "published"),
   /** When runs without a terminal have started, so that a scheduler is recognized that Quorate has not installed. */
   unattendedRuns: join(dir, "unattended"),
+  /** For each config, by a hash of its path: the lock and the last start of `watch --cron`. */
+  cronWatches: join(dir, "watches"),
   locks: join(dir, "locks"),
   metricsLock: join(dir, "locks", ".metrics"),
   /** The lock for rolling reboots. Its name cannot clash with a service's lock, because no service name begins with `_`. */

@@ -24,12 +24,13 @@ import { command, orExitCode } from "../command.ts";
 import { type ReadFiles, readFiles, selectCheckable } from "../config.ts";
 import { acceptFiles } from "../config_acceptance.ts";
 import { ConfigSignals, refusalOfFile, withSignals } from "../config_signals.ts";
-import { output, services, time } from "../flags.ts";
+import { output, services, time, toggle } from "../flags.ts";
 import type { RunFlags } from "../reporter.ts";
 import { hostJobsFor, managerOf, openSession } from "../session.ts";
 import { type Served, serveStatus, withMetrics } from "../watch_server.ts";
+import { reportFrozen, startUnderCron } from "../watch_under_cron.ts";
 
-type WatchFlags = RunFlags & { readonly every?: number; readonly listen?: Address };
+type WatchFlags = RunFlags & { readonly every?: number; readonly listen?: Address; readonly cron: boolean };
 
 export default command("watch", watch, {
   flags: {
@@ -42,6 +43,9 @@ export default command("watch", watch, {
       placeholder: "ADDRESS",
       brief: "Serve the status page, /metrics and /healthz; a port without a host listens on loopback",
     },
+    cron: toggle(
+      "For a crontab line that runs every minute: keep one watch running, until that line is deleted",
+    ),
   },
   positional: services,
 });
@@ -50,6 +54,8 @@ export default command("watch", watch, {
 const HEARTBEAT_GAP_MS = 15_000;
 
 async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<number> {
+  using tenure = flags.cron ? await startUnderCron(cli, flags, names) : undefined;
+  if (flags.cron && tenure === undefined) return EXIT.ok;
   const dir = stateDir(cli, flags);
   const textfile = flags.listen && statePaths(dir).metrics;
   let files = await readFiles(cli, flags);
@@ -69,7 +75,10 @@ async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<n
   }
   await using _server = server;
   using session = openSession(cli, flags, undefined, isVerbose(flags) ? undefined : withoutRepeats());
-  const { report, stop } = session;
+  const { report } = session;
+  const stop = AbortSignal.any([session.stop.signal, ...tenure ? [tenure.ended] : []]);
+  // The alert must not delay the first pass, which may have a repair to finish.
+  const alerted = tenure && reportFrozen(cli, flags, read.configs, report.warn);
   using _watchdog = watchdog();
   const intervalMs = flags.every ?? 60_000;
   let hasChangedSinceRead = false;
@@ -108,7 +117,7 @@ async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<n
     const reporting = repeatedly(() => signals.report(ended.signal), intervalMs, ended.signal);
     await runPasses(manager, refusal === undefined ? apply : refuse(refusal), {
       intervalMs,
-      stop: stop.signal,
+      stop,
       goesOn: (isIdle) =>
         !hasChangedSinceRead && stampOf(watched) === stamp && !(isIdle && clock.now() >= rereadAt),
       onCompleted: throttled(
@@ -118,7 +127,11 @@ async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<n
       regularly: state.isValid ? hostJobsFor(read) : undefined,
     }).finally(() => ended.abort());
     await reporting;
-    if (stop.signal.aborted) return EXIT.ok;
+    if (stop.aborted) {
+      await alerted;
+      if (tenure?.ended.aborted) report.say([[`quorate: watch ends, because ${tenure.ended.reason}`]]);
+      return EXIT.ok;
+    }
     // Wait a moment, because an editor may still be writing the file.
     await clock.sleep(200);
     const { modules } = (await import("../../authoring/extensions.ts")).own;

@@ -42,11 +42,12 @@ export const manual = {
     ],
   },
   watch: {
-    usage: "[-o text|json] [--every DURATION] [--listen ADDRESS] [SERVICE...]",
+    usage: "[-o text|json] [--every DURATION] [--listen ADDRESS] [--cron] [SERVICE...]",
     brief: "Keep running, and run apply when a member exits or the config changes",
     examples: [
       ["watch", "all services, until SIGTERM"],
       ["watch --listen 9463", "also serve the status page, /metrics and /healthz on loopback"],
+      ["watch --cron", "in a crontab line, without root"],
     ],
   },
   failback: {

@@ -4,24 +4,19 @@
  * in the same run, alternating with Quorate, so that load affects both equally. Even so, read the load
  * average beside the numbers.
  *
- * - `--against DIR` names the source of another version. `repair`, `steady`, `reports`, `operations`, `diagnosis`,
- *   `recover` and `check-cost` measure both versions. `release` uses it instead of the last release, and `timeline`
- *   measures only that version.
+ * - `--against DIR` names the source of another version. `repair`, `ansible`, `reports` and `recover` measure both.
  * - `--service`, `--size` and `--kind` select the rows of `repair`. Each takes a comma-separated list.
- *   `--timelines` prints where the time of each repair goes, and that of `recover`.
- * - `--size` also sets the megabytes for `backup` and `recover`. `--hosts` and `--kind` set the size and the
+ *   `--timelines` prints where the time of each repair goes, and that of `ansible` and `recover`.
+ * - `--size` also sets the megabytes for `recover`. `--hosts` and `--kind` set the size and the
  *   faults for `scale`.
  * - `--part` selects parts of `commands`: any of `config,journal,hosts,database`. `--hosts` and `--size` set its large
  *   inputs, and `QUORATE` names another executable.
- * - `large` takes `--service`, and a list for `--size`: megabytes of etcd, or znodes. It needs 60 GB in the
- *   temporary directory.
  *
  * @module
  */
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import type { Kind } from "./bench/faults.ts";
-import { type LargeSelection, largeSelectionOf } from "./bench/large/sizes.ts";
 import { type Selection, selectionOf } from "./bench/repair/selection.ts";
 import type { Row } from "./bench/rows.ts";
 import { table } from "./bench/rows.ts";
@@ -35,43 +30,23 @@ interface Options {
   readonly megabytes?: number | undefined;
   readonly kinds?: readonly Kind[] | undefined;
   readonly selection: Selection;
-  readonly largeSelection: LargeSelection;
   readonly hasTimelines?: boolean | undefined;
 }
 type Bench = (options: Options) => Promise<readonly Row[]>;
 
 /** The benchmarks by name. Each imports its modules only when it runs. */
 const benches: Readonly<Record<string, Bench>> = {
-  "release": async ({ rounds, against }) =>
-    await (await import("./bench/release.ts")).release(rounds, against),
   "commands": async (options) => await (await import("./bench/commands/mod.ts")).commands(options),
-  "steady": async ({ rounds, against }) => await (await import("./bench/steady.ts")).steady(rounds, against),
-  "single": async ({ rounds }) => await (await import("./bench/single.ts")).single(rounds),
   "reports": async ({ rounds, against }) =>
     await (await import("./bench/reports.ts")).reports(rounds, against),
-  "silent-host": async ({ rounds }) => await (await import("./bench/silent_host.ts")).silentHost(rounds),
-  "check-cost": async ({ rounds, against }) =>
-    await (await import("./bench/check_cost.ts")).checkCost(rounds, against),
-  "check-cost-kafka": async ({ rounds }) =>
-    await (await import("./bench/kafka_check_cost.ts")).kafkaCheckCost(rounds),
-  "diagnosis": async ({ rounds, against }) =>
-    await (await import("./bench/diagnosis.ts")).diagnosis(rounds, against),
-  "plan-1000": async ({ rounds }) => await (await import("./bench/plan.ts")).plan(rounds),
-  "operations": async (options) => await (await import("./bench/operations.ts")).operations(options),
+  "ansible": async ({ rounds, against, hasTimelines }) =>
+    await (await import("./bench/ansible.ts")).ansible(rounds, { against, hasTimelines }),
   "repair": async ({ rounds, selection, against, hasTimelines }) =>
     await (await import("./bench/repair/mod.ts")).repair(selection, { against, hasTimelines }, rounds),
-  "links": async ({ rounds }) => await (await import("./bench/links/mod.ts")).links(rounds),
   "scale": async ({ rounds, hosts, kinds }) =>
     await (await import("./bench/scale.ts")).scale(rounds, hosts, kinds),
-  "download": async ({ rounds }) => await (await import("./bench/download.ts")).download(rounds),
-  "backup": async ({ rounds, megabytes }) =>
-    await (await import("./bench/backup.ts")).backup(rounds, megabytes),
   "recover": async ({ rounds, megabytes, against, hasTimelines }) =>
     await (await import("./bench/recover.ts")).recover(rounds, megabytes, { against, hasTimelines }),
-  "large": async ({ largeSelection }) => await (await import("./bench/large/mod.ts")).large(largeSelection),
-  "connections": async ({ rounds }) => await (await import("./bench/connections.ts")).connections(rounds),
-  "idle": async ({ rounds }) => await (await import("./bench/idle.ts")).idle(rounds),
-  "timeline": async ({ against }) => await (await import("./bench/timeline.ts")).timelines(against),
 };
 
 function refuse(problem: string): never {
@@ -110,13 +85,9 @@ if (unknown !== undefined) refuse(`there is no benchmark "${unknown}"`);
 const rounds = countOf("--rounds", values.rounds, 1);
 const hosts = countOf("--hosts", values.hosts, 6, 450);
 const isSelected = (name: string): boolean => positionals.length === 0 || positionals.includes(name);
-const megabytes = ["backup", "recover", "commands"].some(isSelected)
-  ? countOf("--size", values.size, 1)
-  : undefined;
+const megabytes = ["recover", "commands"].some(isSelected) ? countOf("--size", values.size, 1) : undefined;
 const selection = selectionOf(isSelected("repair") ? values : {});
 if (typeof selection === "string") refuse(selection);
-const largeSelection = isSelected("large") ? largeSelectionOf(values.service, values.size) : [];
-if (typeof largeSelection === "string") refuse(largeSelection);
 const kinds = (isSelected("scale") ? values.kind : undefined)?.split(",").map((kind): Kind =>
   kind === "killed" || kind === "wiped" ? kind : refuse("for scale, --kind takes any of killed,wiped")
 );
@@ -136,7 +107,6 @@ for (const [name, bench] of Object.entries(benches)) {
     megabytes,
     kinds,
     selection,
-    largeSelection,
     hasTimelines: values.timelines,
   }).catch((error: Error) => {
     // A plain `Error` reports a missing prerequisite. Any other class is a bug, so its stack is printed.

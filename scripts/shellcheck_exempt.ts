@@ -1,6 +1,5 @@
 /** Files that are older than ShellCheck in this project, and have findings. Remove a file once it passes; add none. */
 export const EXEMPT: readonly string[] = [
-  "scripts/bench/hand.sh",
   "plugins/ceph-mon/preflight/isolated_monitor.sh",
   "plugins/ceph-mon/preflight/preflight.sh",
   "plugins/etcd/check/comparison.sh",

@@ -1,6 +1,6 @@
 /**
- * The CPU time of an idle `quorate watch` in one minute, against one run of the timer, for 16 services on 48 hosts. The members'
- * own processes are not counted.
+ * The CPU time of an idle `quorate watch` in one minute, against one run of the timer. The members' own processes are
+ * not counted.
  *
  * @module
  */
@@ -9,24 +9,10 @@ import { sh } from "../../test/hosts/process.ts";
 import { clock } from "../../src/manager/compose.ts";
 import { cpuOf } from "./client.ts";
 import { steadyRun } from "./manager.ts";
-import type { Row } from "./rows.ts";
-import { Services } from "./services.ts";
+import type { Services } from "./services.ts";
 import type { Watch } from "./watch.ts";
 
 const MINUTE_MS = 60_000;
-
-export async function idle(rounds = 3): Promise<readonly Row[]> {
-  await using services = await Services.up("bench-idle", 16);
-  const measured = await idleCost(services, rounds);
-  await using _watch = measured.watch;
-  return ([["host", 1.5], ["manager", 2]] as const).map(([where, times]) => ({
-    what: `idle watch, ${services.site.lab.hosts.length} hosts: CPU per minute on a ${where}`,
-    unit: "ms",
-    ours: measured.watching[where],
-    peer: { name: "one timer run", values: measured.timer[where] },
-    budget: { times },
-  }));
-}
 
 type Costs = Readonly<Record<"manager" | "host" | "peakMb", number[]>>;
 

@@ -4,12 +4,9 @@
  * @module
  */
 import { fileURLToPath } from "node:url";
-import { labUp } from "../../test/hosts/mod.ts";
 import type { Event } from "../../src/model/runs/event.ts";
-import { type Operation, walk } from "./chain.ts";
 import type { Cost } from "./client.ts";
-import { applyBy, configure, quorateOf, warmTree } from "./manager.ts";
-import type { Row } from "./rows.ts";
+import { quorateOf } from "./manager.ts";
 import type { Span } from "./traced.ts";
 
 /** Times of day, in milliseconds. */
@@ -57,24 +54,4 @@ function line(at: number, took: number | undefined, what: string): Line {
     `${took === undefined ? "" : Math.round(took)}`.padStart(6),
   ];
   return { at, text: `${cells.join(" ")}  ${what.trimEnd()}` };
-}
-
-/** Prints a timeline of each membership change, with every wait on each node. With `against`, it measures an older version. */
-export async function timelines(against?: string): Promise<readonly Row[]> {
-  if (against !== undefined) await warmTree(against);
-  await using lab = await labUp({ name: "bench-line", hosts: 5 });
-  const spans = `${lab.dir}/spans.json`;
-  for (const count of [2, undefined]) {
-    const state = `state-${crypto.randomUUID()}`;
-    const carryOut = async ({ what, members }: Operation): Promise<void> => {
-      const config = await configure(lab, { metadata: members });
-      const ran = await applyBy(traced(spans, against), lab, config, state, "-o", "json");
-      // The first changes only fill caches.
-      if (count !== undefined) return;
-      console.log(`\n${what}: ${Math.round(ran.ms)} ms\n${timelineOfRun(ran, await readSpans(spans))}`);
-    };
-    const failed = await walk([{ name: "it", lab, carryOut }], 0, count);
-    failed.forEach((why) => console.log(`the timelines end here: ${why}`));
-  }
-  return [];
 }

@@ -92,7 +92,7 @@ furtherTest("a user's crontab keeps one watch running, until its line is deleted
   await test.step("a wiped member is repaired", async () => {
     await poll(
       "watch has checked the members",
-      async () => /in sync/.test((await user("quorate journal")).stdout),
+      async () => /watch running/.test((await user("quorate status")).stdout),
     );
     const began = performance.now();
     await wipe("n3");

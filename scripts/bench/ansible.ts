@@ -105,14 +105,15 @@ export async function ansible(
       for (const [name, { members, argv }] of Object.entries(tools)) {
         const leader = await site.leader(members);
         const broken = members.findLast((host) => host !== leader) ?? leader;
-        await site.put(leader, "last", `${round} ${kind} ${name}`);
+        const value = crypto.randomUUID();
+        await site.put(leader, "last", value);
         await lab.must(broken, fault);
         await clock.sleep(SETTLE_MS);
         const [ran, servedAt] = await Promise.all([
           cost(lab, argv(broken, leader)),
           witness.serves("etcd", site.address(broken)),
         ]);
-        if (await site.get(broken, "last") !== `${round} ${kind} ${name}`) {
+        if (await site.get(broken, "last") !== value) {
           throw new Error(`${name} has lost a write`);
         }
         if (hasTimelines && name === "ours") console.log(timelineOfRun(ran, await readSpans(spans)));

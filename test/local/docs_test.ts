@@ -148,3 +148,12 @@ Deno.test("the example of docs/alerts.md is a valid config", () => {
   assert.equal(config?.alerts?.command?.[0], "/usr/local/bin/notify");
   assert.match(config?.metrics?.textfile ?? "", /\.prom$/);
 });
+
+Deno.test("the manual has at most 25 promises, and each names a test that exists", () => {
+  const promises = read("docs/promises.md").split(/^\d+\. /m).slice(1);
+  assert.ok(promises.length > 0 && promises.length <= 25);
+  for (const promise of promises) {
+    const tests = [...promise.matchAll(/`(\S+_test\.ts)`/g)].map(([, path]) => `test/${path}`);
+    assert.ok(tests.length > 0 && tests.every((path) => existsSync(new URL(path, root))), promise);
+  }
+});

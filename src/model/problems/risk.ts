@@ -25,7 +25,7 @@ export const riskTexts = {
     mayHappen: "the cluster keeps its quorum, but fewer further failures are enough to stop it",
   },
   doubtfulVoter: {
-    applies: "a stop that relies on a doubtful voter",
+    applies: "a stop that relies on an unproven voter",
     mayHappen: "if that voter cannot store writes, clients get no service until the member runs again",
   },
   noRejoin: {

@@ -25,7 +25,7 @@ export const URGENCIES = ["clientsAffected", "needsOperator", "automatic", "none
 export type Urgency = typeof URGENCIES[number];
 
 /** An assessment, with the safeguards of the service as far as they were checked. */
-export interface AssessedService {
+interface AssessedService {
   readonly assessment: Assessment;
   readonly protections?: readonly Protection[] | undefined;
   readonly readiness?: Readiness | undefined;

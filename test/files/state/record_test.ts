@@ -55,17 +55,19 @@ Deno.test("the state directory has the paths that earlier releases use", () => {
       "locks/.backup-kv",
       "locks/.configs",
       "locks/.metrics",
+      "locks/.pauses-kv",
       "locks/.schedule",
     ],
     ...["locks/.watch-kv", "locks/_reboot", "locks/kv", "memory/.probe-kv", "memory/kv.json"],
     ...[
       "metrics-errors",
       "owners/kv.json",
+      "pauses/kv",
       "provision/kv.log",
       "published",
       "quorate.prom",
       "readiness/kv.json",
     ],
-    ...["reboot-by-policy.json", "reboot.json", "snapshots/kv", "unattended"],
+    ...["reboot-by-policy.json", "reboot.json", "snapshots/kv", "unattended", "watches"],
   ]);
 });

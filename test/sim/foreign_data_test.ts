@@ -28,7 +28,7 @@ const KINDS = [
   "loses the quorum beside it meanwhile",
   "loses its manager",
   "loses its manager",
-  "plain",
+  "gets other data after the fence",
   "plain",
   "plain",
 ] as const;
@@ -131,6 +131,17 @@ async function play(subject: SimulatedService, seed: number): Promise<void> {
       kind === "restarts",
       kind === "restarts",
     ], story());
+    return mustBeUntouched();
+  }
+  if (kind === "gets other data after the fence") {
+    await apply(request, (id, kill) => void (id === `fence:${node}` && kill()));
+    assert.ok(host.fence && host.keptClusters === 0, story());
+    // The operator lifts the fence, and starts a cluster that has further members.
+    host.fence = false;
+    host.ownCluster = { disk, clusterId: "third", hasOtherMember: true, position: 2 ** 50 };
+    host.unit = { ...host.unit, enabled: true, active: "active" };
+    host.turn++;
+    await apply();
     return mustBeUntouched();
   }
 

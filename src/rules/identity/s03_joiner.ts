@@ -116,7 +116,10 @@ export function hasOwnCluster(
   isJustStarted: boolean,
 ): boolean {
   const { join, view } = facts;
-  const isStopBegun = join?.servedAlone === true && join.keptIn === undefined;
+  // An operator has confirmed the stop of one process. Any later one may have other data, and needs a new confirmation.
+  const isStillGivenUp = facts.fenced === "yes" && facts.process === "no";
+  const isStopBegun = join?.servedAlone === true && join.keptIn === undefined &&
+    (!join.isGivenUp || isStillGivenUp);
   if (reportsOwnQuorum(facts, nodes)) {
     return isStopBegun || (isJustStarted && isProvenAfterStart(facts, nodes)) || isProvenLater(facts, nodes);
   }

@@ -59,12 +59,24 @@ Deno.test("a pause that is made without any host outlasts the higher serial numb
   assert.ok((await site.apply(site.first)).isPaused);
 });
 
-for (const place of ["n2", "the management node"]) {
+const damage = (site: PauseSite, node: string) =>
+  site.world.host(node).marks.set("pause", new Map([["quorate", "1"]]));
+
+Deno.test("a damaged record on one node holds no repair back, while a majority can be read", async () => {
+  const site = await PauseSite.formed();
+  await site.pause(site.first);
+  await site.resume(site.first);
+  damage(site, "n2");
+  site.world.end(site.world.host("n1"), "exit-code");
+  assert.partialDeepStrictEqual(await site.apply(site.first), { outcome: "converged", isPaused: false });
+});
+
+for (const place of ["n1, n2", "the management node"]) {
   Deno.test(`a damaged record on ${place} is a pause that needs an operator, and no run replaces it`, async () => {
     const site = await PauseSite.formed();
     await site.pause(site.first);
     await site.resume(site.first);
-    if (place === "n2") site.world.host("n2").marks.set("pause", new Map([["quorate", "1"]]));
+    if (place === "n1, n2") ["n1", "n2"].forEach((node) => damage(site, node));
     else site.first.pauses = "";
     for (const _ of upTo(2)) {
       const { isPaused, urgency, problems } = await site.apply(site.first);

@@ -42,9 +42,13 @@ export function knownPauses(
       record: readPauses(pauseMark)?.filter(({ pause }) => pause !== undefined || possibleCopy === undefined),
     })),
   ];
+  // A dying disk must not hold back its own repair. So beside a readable majority, such a node is like a silent one.
+  const readable = copies.filter(({ place, record }) => place !== HERE && record !== undefined);
+  const hasMajority = seen !== undefined && readable.length > pauseKeepers(target, seen).length / 2;
   return {
     record: mergedRecord(copies.map(({ record = [] }) => record)),
-    damagedOn: copies.filter(({ record }) => record === undefined).map(({ place }) => place),
+    damagedOn: copies.filter(({ place, record }) => record === undefined && (place === HERE || !hasMajority))
+      .map(({ place }) => place),
   };
 }
 

@@ -75,12 +75,21 @@ export async function takeTenure(
     try {
       lock.utimeSync(new Date(), new Date());
     } catch { /* No start can write to such a directory either, so this process ends. */ }
-    const why = whyUnwanted();
+    const why = isAt(lock, paths.lock) ? whyUnwanted() : "its lock file was deleted or replaced";
     if (why !== undefined) ended.abort(why);
   }, limits.tickMs);
   held.defer(() => clearInterval(timer));
   const kept = held.move();
   return { ended: ended.signal, [Symbol.dispose]: () => kept.dispose() };
+}
+
+/** Whether the next start would find this very file. */
+function isAt(file: Deno.FsFile, path: string): boolean {
+  try {
+    return Deno.statSync(path).ino === file.statSync().ino;
+  } catch {
+    return false;
+  }
 }
 
 /** Like a scheduled `apply`, each start then runs alone. Its passes alert about the state directory. */

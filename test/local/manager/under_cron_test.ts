@@ -25,6 +25,14 @@ emptyFolder.test("the holder ends when its line is no longer started", async ({ 
   assert.equal(tenure.ended.reason, "cron no longer starts it");
 });
 
+emptyFolder.test("the holder ends if the state directory is deleted, so that two never stay", async ({ dir }) => {
+  using first = await takeTenure(`${dir}/state`, start, limits) ?? assert.fail();
+  Deno.removeSync(`${dir}/state`, { recursive: true });
+  using _second = await takeTenure(`${dir}/state`, start, limits);
+  if (!first.ended.aborted) await once(first.ended, "abort");
+  assert.match(first.ended.reason, /lock file/);
+});
+
 emptyFolder.test("a start with another line takes over once the holder has finished", async ({ dir }) => {
   const holder = await takeTenure(dir, start, limits) ?? assert.fail();
   const next = takeTenure(dir, { ...start, line: "two" }, limits);

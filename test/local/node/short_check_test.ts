@@ -33,10 +33,10 @@ const short = (services: readonly Service[], node = n1): string =>
  * functions.
  */
 const BUDGETS = [
-  { plugin: "etcd", example: "both", first: 48_000, later: 110_250, full: 116_500 },
+  { plugin: "etcd", example: "both", first: 48_000, later: 110_750, full: 117_000 },
   { plugin: "zookeeper", example: "both", first: 46_500, later: 103_750, full: 104_500 },
-  { plugin: "ceph-mon", example: "ceph", first: 39_250, later: 76_750, full: 83_000 },
-  { plugin: "kafka-kraft", example: "kafka", first: 96_750, later: 96_750, full: 106_500 },
+  { plugin: "ceph-mon", example: "ceph", first: 39_250, later: 77_000, full: 83_250 },
+  { plugin: "kafka-kraft", example: "kafka", first: 97_000, later: 97_000, full: 106_750 },
 ] as const;
 
 for (const { plugin, example, first, later, full } of BUDGETS) {

@@ -14,6 +14,7 @@ import { sectionsOf } from "../report/first_screen.ts";
 import { count } from "../report/format.ts";
 import { isRecovery, remedyOf, situationOf } from "../report/headline.ts";
 import { sentence } from "../report/sentence.ts";
+import { seesNoMember } from "./problems.ts";
 import type { RunSummary } from "./run_summary.ts";
 import { failureHeadline, inOneLine, stateSentences, titlesOf } from "./sentences.ts";
 
@@ -117,7 +118,7 @@ export function refusalBrief(
   const lost = isInState ? "" : "The quorum is lost.";
   const headline = isLost ? lost : named && sentence(named);
   const evidence = screen?.problem ?? (lead && sentence(lead.evidence));
-  const isSilent = lead?.reason?.kind === "reachesNobody";
+  const isSilent = lead?.reason?.kind === "reachesNobody" || seesNoMember(summary);
   const cause = isSilent ? OWN_NETWORK : screen?.cause ?? findingText(summary, lead && nodesOf(lead));
   // Advice often refers to its evidence. That for a lost quorum names its nodes, and is too urgent to leave out.
   const wordings = cause === undefined

@@ -9,6 +9,7 @@
 import { lasting } from "../report/format.ts";
 import { createHash } from "node:crypto";
 import { hasUntrustedHostKey, nodesOf, type Problem } from "../model/problems/problem.ts";
+import { isContradiction, restsOnDoubt } from "../model/problems/contradiction.ts";
 import { isAboutCutOff } from "../model/policy/cut_off_config.ts";
 import { isRefusal, keyOf, type Refusal } from "../model/problems/refusal.ts";
 import type { ReasonKind } from "../model/problems/reason.ts";
@@ -67,12 +68,19 @@ export function problemsOf(summary: RunSummary): readonly TrackedProblem[] {
   // The config that looks cut off has its own incident, and the pause of an upgrade is reported as a change.
   const isOwn = (refusal: Refusal): boolean => !isAboutCutOff(refusal) && !isUpgradePause(refusal);
   const isDown = assessed !== undefined && mayBeDown(assessed.assessment);
-  const decisive = (isRefused ? refusals : []).filter(isOwn).flatMap((refusal, at) => {
-    const urgency = isDown && at === 0 ? "clientsAffected" : urgencyOfProblem(refusal);
-    return tracked(service, refusal, urgency, isTransient(refusal, seen?.state === "held"));
-  });
+  const found = assessed?.assessment.problems ?? [];
+  // Without an answer from any member, the silent hosts are one problem.
+  const isBlind = seesNoMember(summary);
+  const decisive = (isRefused ? refusals : []).filter(isOwn).slice(0, isBlind ? 1 : undefined).flatMap(
+    (refusal, at) => {
+      const urgency = isDown && at === 0 ? "clientsAffected" : urgencyOfProblem(refusal);
+      if (urgency === "clientsAffected") return [critical(service, refusal, isBlind)];
+      const shown = restsOnDoubt(refusal, found) ? found.filter(isContradiction) : [refusal];
+      return shown.flatMap((one) => tracked(service, one, isTransient(one, seen?.state === "held")));
+    },
+  );
   const further = [...seen?.troubles ?? [], ...besideVerdict(summary)].filter(isOwn).flatMap((refusal) =>
-    tracked(service, refusal, urgencyOfProblem(refusal), !AT_ONCE.includes(refusal.reason?.kind))
+    tracked(service, refusal, !AT_ONCE.includes(refusal.reason?.kind))
   );
   const all = [...problemOfEnd(summary), ...decisive, ...further];
   return all.filter(({ key }, at) => all.findIndex((first) => first.key === key) === at)
@@ -117,23 +125,34 @@ function problemOfEnd(summary: RunSummary): readonly TrackedProblem[] {
 function tracked(
   service: string,
   refusal: Refusal,
-  urgency: Urgency,
   mayPass: boolean,
 ): readonly TrackedProblem[] {
+  const urgency = urgencyOfProblem(refusal);
   if (urgency === "needsOperator") {
     const key = hashOf([service, aboutOf(refusal)]);
     return [{ ...refusal, kind: "refusal", key, mayPass: mayPass && !hasUntrustedHostKey(refusal) }];
   }
-  if (urgency !== "clientsAffected") return [];
+  return urgency === "clientsAffected"
+    ? [critical(service, refusal, refusal.reason?.kind === "reachesNobody")]
+    : [];
+}
+
+/** Whether the run knows nothing of the cluster, because its hosts are silent. A spare may answer. */
+export const seesNoMember = ({ assessed, refusals }: RunSummary): boolean =>
+  refusals.some(({ reason }) => reason?.kind === "reachesNobody") ||
+  (assessed?.assessment.isMostlySilent === true &&
+    Object.values(assessed.seen.nodes).every(({ process }) => process !== "yes"));
+
+function critical(service: string, refusal: Refusal, mayPass: boolean): TrackedProblem {
   const kind = refusal.reason?.kind;
-  return [{
+  return {
     ...refusal,
     kind: kind === "refusesWrites" ? "refusal" : "quorumLost",
     otherKind: "refusal",
     key: hashOf([service, kind === "refusesWrites" || kind === "reachesNobody" ? kind : "noService"]),
     isCritical: true,
-    mayPass: kind === "reachesNobody",
-  }];
+    mayPass,
+  };
 }
 
 /** The keys of the hosts that are missing from a lost quorum. Once it has returned, their alerts need not wait. */

@@ -5,6 +5,7 @@
  */
 import { duration } from "../model/text/duration.ts";
 import { ASSESSED, type Event } from "../model/runs/event.ts";
+import { restsOnDoubt } from "../model/problems/contradiction.ts";
 import { isRefusal, keyOf, type Refusal } from "../model/problems/refusal.ts";
 import { firstScreen, type ScreenOptions } from "./first_screen.ts";
 import { count } from "./format.ts";
@@ -44,8 +45,11 @@ function refusedRunLines(
 ): readonly Line[] | undefined {
   if (event.event !== "runEnded" || event.outcome === "failed") return undefined;
   const { [ASSESSED]: assessed, diagnoses, changed, ms } = event;
-  const shown = assessed?.assessment.problems.filter(isRefusal).map(keyOf) ?? [];
-  const others = refusals.filter((refusal) => !shown.includes(keyOf(refusal)));
+  const { problems = [] } = assessed?.assessment ?? {};
+  const shown = problems.filter(isRefusal).map(keyOf);
+  const others = refusals.filter((refusal) =>
+    !shown.includes(keyOf(refusal)) && !restsOnDoubt(refusal, problems)
+  );
   if (assessed === undefined || others.length === refusals.length) return undefined;
   return [
     ...firstScreen({ ...assessed, diagnoses }, options),

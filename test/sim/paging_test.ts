@@ -65,6 +65,13 @@ const bugs: readonly Mutant[] = [
     "clientsAffected: exitCodeOf.refused",
   ),
   bug(
+    "one check without an answer pages",
+    REPAIR_IS_QUIET,
+    "alerts/problems",
+    "critical(service, refusal, isBlind)",
+    "critical(service, refusal, false)",
+  ),
+  bug(
     "a hung member pages before its restart",
     REPAIR_IS_QUIET,
     "alerts/problems",

@@ -8,7 +8,7 @@
  */
 import type { Way } from "../../model/advice/way.ts";
 import type { Assessment, Warning } from "../../model/problems/assessment.ts";
-import type { Contradiction } from "../../model/problems/contradiction.ts";
+import { type Contradiction, restsOnDoubt } from "../../model/problems/contradiction.ts";
 import { nodesOf, type Problem } from "../../model/problems/problem.ts";
 import { caseTraits, type Verdict } from "../../model/runs/change.ts";
 import { afterStop } from "../advice/host_state.ts";
@@ -73,8 +73,7 @@ export function withContradictions<Found extends Findings>(picture: Picture, fou
   const contradictions = contradictionsIn(picture, found.verdict);
   if (contradictions.length === 0) return found;
   const doubted = contradictions.flatMap(nodesOf);
-  const isDerived = (problem: Problem): boolean =>
-    nodesOf(problem).length > 0 && nodesOf(problem).every((node) => doubted.includes(node));
+  const isDerived = (problem: Problem): boolean => restsOnDoubt(problem, contradictions);
   // Without a quorum, every way out counts the members, so it depends on all of them.
   const isCounted = picture.seen.state !== "held" || contradictions.some(isOfCluster);
   const isIndependent = (way: Way): boolean => {

@@ -77,13 +77,12 @@ function otherCluster({ nodes }: Observation, node: string, own: Identity): stri
 /** The ports of a member belong to its unit. Otherwise the member may run in another unit, on other data. */
 export const portsAreOwn: FactCheck = ({ seen, target }, nodes) => {
   const found = nodes.flatMap((facts) => {
-    const { node, process, connections, data, addresses } = facts;
+    const { node, process, connections, addresses } = facts;
     const host = target.desired.find(({ name }) => name === node);
     if (process !== "no" || host === undefined) return [];
-    // A proxy may have the port at another address. But a process without settings listens on loopback.
+    // A proxy may have the port at another address, such as loopback.
     const isInTheWay = (address: string): boolean =>
-      ["0.0.0.0", "::", host.address, ...addresses?.named ?? []].includes(address) ||
-      (data.state !== "present" && /^(127\.|::1$)/.test(address));
+      ["0.0.0.0", "::", host.address, ...addresses?.named ?? []].includes(address);
     const isMember = seen.state !== "held" || memberOn(seen, node) !== undefined;
     const holder = isMember ? connections?.listeners?.find(({ address }) => isInTheWay(address)) : undefined;
     return holder === undefined ? [] : [{ node, unit: facts.unit.name ?? "its unit", ...holder }];

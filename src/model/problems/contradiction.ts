@@ -4,7 +4,7 @@
  * @module
  */
 import type { Observation } from "../facts/observation.ts";
-import type { Problem } from "./problem.ts";
+import { nodesOf, type Problem } from "./problem.ts";
 import type { Reason } from "./reason.ts";
 import type { Refusal } from "./refusal.ts";
 
@@ -13,6 +13,13 @@ export type Contradiction = Refusal & { readonly reason: Reason<"contradiction">
 
 export const isContradiction = (problem: Problem): problem is Contradiction =>
   problem.reason?.kind === "contradiction";
+
+/** Whether the problem is only about nodes whose facts contradict each other, so that it must not be shown. */
+export function restsOnDoubt(problem: Problem, problems: readonly Problem[]): boolean {
+  const doubted = problems.filter(isContradiction).flatMap(nodesOf);
+  const nodes = nodesOf(problem);
+  return !isContradiction(problem) && nodes.length > 0 && nodes.every((node) => doubted.includes(node));
+}
 
 /** Whether a config that is generated now would contain the doubtful fact. A quorum's member list has the ids. */
 export const spoilsConfig = ({ state }: Observation, { reason: { about } }: Contradiction): boolean =>

@@ -82,9 +82,10 @@ class Schedule {
         await this.#faults();
         this.#target = unlimited;
       }
-      if (!await this.#runUntilSteady()) return;
+      if (!await this.#runUntilSteady()) return world.violate(ENDS_ONCE, "the fixes lead to no steady run");
       await this.#checkEnds();
     }
+    if (world.violation === undefined) await this.#blip();
   }
 
   /** The hosts of the voters, which may include the spare. Without a quorum, there are none. */
@@ -144,6 +145,19 @@ class Schedule {
       this.#expectPerson(codes);
     }
     await this.#fixOneByOne(fixes);
+  }
+
+  /** The management node loses its way to all members for one run. A spare still answers. */
+  async #blip(): Promise<void> {
+    const { world } = this;
+    if (this.#target.policy.alertAfterMs < CONFIRM_MS) return;
+    const [members, pagesBefore] = [this.#members, this.#pageCount];
+    for (const { name } of members) world.cut(MANAGER, name, true);
+    await this.#run();
+    for (const { name } of members) world.cut(MANAGER, name, false);
+    await world.settle(this.#intervalMs);
+    await this.#run();
+    if (this.#pageCount > pagesBefore) world.violate(REPAIR_IS_QUIET, "one check has reached no member");
   }
 
   /** The fixes fall into runs as well as between them. */

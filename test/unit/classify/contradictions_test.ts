@@ -144,14 +144,14 @@ Deno.test("an idle unit is not trusted over an occupied port", () => {
 
 Deno.test("a pending join does not hide the program that has its port", () => {
   const [node = assert.fail()] = three.nodes.slice(2);
-  const state = stateWith({ n3: { ...heldAt("127.0.0.1"), ...empty } });
+  const state = stateWith({ n3: { ...heldAt("0.0.0.0"), ...empty } });
   assert.equal(contradictionsIn(state, { kind: "change", change: { case: "add", node } }).length, 1);
 });
 
-Deno.test("a listener at another address counts only on loopback, and beside no data", () => {
+Deno.test("a proxy at another address is no contradiction, even beside a wiped member", () => {
   const found = (facts: Partial<NodeFacts>): number => contradictionsIn(stateWith({ n3: facts })).length;
   assert.deepEqual(["10.0.0.3", "10.0.0.99", "127.0.0.1"].map(heldAt).map(found), [1, 0, 0]);
-  assert.equal(found({ ...heldAt("127.0.0.1"), ...empty }), 1);
+  assert.equal(found({ ...heldAt("127.0.0.1"), ...empty }), 0);
 });
 
 // ---- the ids ----

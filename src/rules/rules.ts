@@ -94,5 +94,5 @@ export const rules: Rule[] = [
   { about: "policy", check: waitsForStability, only: ["loop"], risk: "instability" },
 
   // Backups and an operator's commands continue during a pause.
-  { about: "pause", check: ({ target }) => paused(target), only: ["loop", "certificates"] },
+  { about: "pause", check: ({ target, seen }) => paused(target, seen), only: ["loop", "certificates"] },
 ];

@@ -33,6 +33,7 @@ Deno.test("a lost quorum affects clients, even within the time of a pause", asyn
   const applied = await site.apply(site.second);
   assert.partialDeepStrictEqual(applied, { outcome: "quorumLost", urgency: "clientsAffected" });
   assert.deepEqual(applied.changes, []);
+  assert.match(applied.problems, /^the quorum is lost, and Quorate starts no member, because kv is paused/);
 });
 
 Deno.test("a run in progress obeys another management node's pause at its next decision", async () => {

@@ -12,15 +12,16 @@ import { deferral } from "../../model/policy/deferral.ts";
 import { CHANGING_MEMBERS } from "../../model/advice/manual_work.ts";
 import { memberText, type Observation, type Target, voters } from "../../model/facts/observation.ts";
 import { quorate } from "../../model/advice/remedy.ts";
-import { pauseCommand, pauseText, resumeCommand } from "../../model/policy/pause.ts";
+import { pauseCommand, pauseText, resumeCommand, type StatedPause } from "../../model/policy/pause.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";
 
 /** The refusal while the service is paused. A read-only service counts as paused. */
-export function paused(target: Target): Refusal | undefined {
+export function paused(target: Target, seen?: Observation): Refusal | undefined {
   if (target.policy.readOnly !== undefined) return readOnly(target);
   if (!target.policy.paused) return undefined;
   const { service, policy: { pause } } = target;
   if (pause !== undefined && !pause.isAlsoConfigured) {
+    if (seen?.state === "lost") return pausedOutage(service, pause);
     return overduePause(target) ?? {
       rule: "S23",
       evidence: `${service} differs from the config, but is paused ${pauseText(pause)}`,
@@ -39,6 +40,18 @@ export function paused(target: Target): Refusal | undefined {
     remedies: [{ do: "set", key: "policy.paused", value: false }],
   };
 }
+
+/** Waiting is no advice while clients get no service. But the operator of the pause may have stopped the members. */
+const pausedOutage = (service: string, pause: StatedPause): Refusal => ({
+  rule: "S23",
+  evidence: `the quorum is lost, and Quorate starts no member, because ${service} is paused ${
+    pauseText(pause)
+  }`,
+  unblock: advise({ if: "nobody needs the pause", run: resumeCommand(service) }),
+  firstStep: advise({ check: "that nobody needs the pause, as for a restore" }),
+  reason: { kind: "paused", ...pause.isOverdue && { overdue: true } },
+  remedies: [quorate("maintain", service, "--resume")],
+});
 
 /** The problem of a stated pause that has outlasted its time, or whose time is unknown. Only an operator ends it. */
 export function overduePause({ service, policy: { pause } }: Target): Refusal | undefined {

@@ -13,7 +13,7 @@ export const isFrozen = ({ aliveMs }: RunningCronWatch, nowMs: number): boolean 
 
 /** `dir` is the state directory. */
 export const cronWatchText = (watch: RunningCronWatch, dir: string, nowMs: number): readonly Line[] => [
-  [["bold", "watch, kept running by your crontab"]],
+  [["bold", "watch --cron, which a crontab line has to start every minute"]],
   ["  config  ", watch.config],
   [
     "  pid     ",

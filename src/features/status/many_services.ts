@@ -51,9 +51,11 @@ export const serviceNameOf = (result: StatusResult): string =>
   "failed" in result ? result.service : result.seen.service;
 
 /** The service's urgency, such as "an operator is needed", in its color. */
-export function urgencySpan(result: StatusResult): Span {
+export function urgencySpan(result: StatusResult): readonly [Style, string] {
   const urgency = urgencyOfResult(result);
-  return [STYLE[urgency], URGENCY_TEXT[urgency]];
+  const isUnproven = urgency === "clientsAffected" && "assessment" in result &&
+    result.assessment.availability === "unknown";
+  return [STYLE[urgency], isUnproven ? "clients may be affected" : URGENCY_TEXT[urgency]];
 }
 
 const warningsIn = (checked: CheckedService): readonly Warning[] =>
@@ -125,11 +127,10 @@ function rowOf(result: StatusResult): readonly Span[] {
 
 /** The summary line, such as "3 services: an operator is needed for 1, nothing to do for 2". */
 export function summary(services: readonly StatusResult[]): Line {
-  const groups = Map.groupBy(byUrgency(services), urgencyOfResult);
-  const parts = [...groups].map(([urgency, { length }]): Span => [
-    STYLE[urgency],
-    `${URGENCY_TEXT[urgency]} for ${length}`,
-  ]);
+  const groups = Map.groupBy(byUrgency(services).map(urgencySpan), ([, text]) => text);
+  const parts = [...groups].map((
+    [text, spans],
+  ): Span => [spans[0]?.[0] ?? "dim", `${text} for ${spans.length}`]);
   return [`${count(services.length, "service")}: `, ...parts.flatMap((part) => [", ", part]).slice(1)];
 }
 

@@ -117,9 +117,10 @@ function stateFact(checked: CheckedService): Span {
     }
     case "change": {
       const pending = `${state}; pending: ${changeTitle(namedChange(verdict.change))}`;
-      return lastFailure === undefined
-        ? ["cyan", pending]
-        : ["yellow", `${pending}, which has failed before`];
+      if (lastFailure !== undefined) return ["yellow", `${pending}, which has failed before`];
+      return urgencyOf(checked) === "needsOperator"
+        ? ["yellow", `${pending}; ${URGENCY_TEXT.needsOperator}`]
+        : ["cyan", pending];
     }
     case "wait":
       return ["yellow", `${state}; waiting: ${verdict.why}`];

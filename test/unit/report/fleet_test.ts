@@ -55,6 +55,21 @@ Deno.test("status prints the details only of services with a problem, unless it 
   assert.deepEqual(detailsIn(text(results, true)).slice(4), ["well", "fine"]);
 });
 
+Deno.test("the line of a service whose hosts are silent does not claim an outage", () => {
+  const silent = { ...refusal, reason: { kind: "reachesNobody", nodes: ["n1"] } } as const;
+  const seen = observation({ state: "unknown" });
+  const service = assessed({
+    plugin: "etcd",
+    target,
+    seen,
+    verdict: { kind: "refused", refusals: [silent] },
+  });
+  assert.match(
+    text([service, one("well", { kind: "steady" })])[1] ?? "",
+    /^metadata +clients may be affected +\?/,
+  );
+});
+
 Deno.test("the line of a paused service says so", () => {
   const paused = { ...target, policy: { ...target.policy, paused: true } };
   const service = assessed({

@@ -8,7 +8,7 @@ import { destinationOf, receiverNamed } from "../config/receivers.ts";
 import { deliver } from "./delivery.ts";
 import type { Alert } from "./incident.ts";
 import { joined, withClusterKey } from "./message.ts";
-import { isOfManager } from "./problems.ts";
+import { criticalFingerprints, isOfManager } from "./problems.ts";
 import { isPager } from "./slack_pagerduty_alertmanager.ts";
 
 interface Delivery {
@@ -18,6 +18,9 @@ interface Delivery {
 }
 
 const isManagerProblem = ({ message }: Alert): boolean => isOfManager(message.service, message.fingerprint);
+
+const isAboutSilence = ({ message }: Alert): boolean =>
+  criticalFingerprints(message.service).includes(message.fingerprint);
 
 /** Whether the alert is about the management node, and so about all its services. */
 const isCommon = (alert: Alert): boolean =>
@@ -35,7 +38,9 @@ function batchKey({ alert, receivers, clusterKey }: Delivery): string | Alert {
   const { channel, message: { kind, protection, changes, remaining } } = alert;
   const receiver = receiverNamed(receivers, channel);
   if (receiver === undefined) return alert;
-  const goesToPager = isPager(receiver.format);
+  // The hosts of one service may return before the others, and a program pairs each alert with its own end.
+  const isChat = receiver.format === "slack" || receiver.format === "mattermost";
+  const goesToPager = isPager(receiver.format) || (!isChat && isAboutSilence(alert));
   // Do not merge the alert if it reports changes or other problems, which belong to one service, or if it goes to a pager, which keeps a
   // state for each service.
   const isOfService = changes.length > 0 || remaining !== undefined;

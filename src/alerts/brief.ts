@@ -14,6 +14,7 @@ import { sectionsOf } from "../report/first_screen.ts";
 import { count } from "../report/format.ts";
 import { isRecovery, remedyOf, situationOf } from "../report/headline.ts";
 import { sentence } from "../report/sentence.ts";
+import { isContradiction } from "../model/problems/contradiction.ts";
 import { seesNoMember } from "./problems.ts";
 import type { RunSummary } from "./run_summary.ts";
 import { failureHeadline, inOneLine, stateSentences, titlesOf } from "./sentences.ts";
@@ -119,7 +120,11 @@ export function refusalBrief(
   const headline = isLost ? lost : named && sentence(named);
   const evidence = screen?.problem ?? (lead && sentence(lead.evidence));
   const isSilent = lead?.reason?.kind === "reachesNobody" || seesNoMember(summary);
-  const cause = isSilent ? OWN_NETWORK : screen?.cause ?? findingText(summary, lead && nodesOf(lead));
+  // A finding says why a member does not work. Beside doubts about who a node is, it would only be a symptom.
+  const isAboutIdentity = lead !== undefined &&
+    (isContradiction(lead) || (isRefusal(lead) && ["S3", "S15"].includes(lead.rule)));
+  const finding = isAboutIdentity ? undefined : findingText(summary, lead && nodesOf(lead));
+  const cause = isSilent ? OWN_NETWORK : screen?.cause ?? finding;
   // Advice often refers to its evidence. That for a lost quorum names its nodes, and is too urgent to leave out.
   const wordings = cause === undefined
     ? [evidence, isLost ? headline : undefined]

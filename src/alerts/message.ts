@@ -198,7 +198,7 @@ function contentOf(
       return { opening: changeSentences(summary, refusals, about.since) };
     case "recovery":
       return {
-        opening: recoverySentences(summary, about.remaining !== undefined),
+        opening: recoverySentences(summary, about.remaining !== undefined, about.since),
         brief: remainingBrief(summary, refusals),
       };
     case "failure":

@@ -55,8 +55,9 @@ export function changeSentences(
 }
 
 /** The sentences with which a recovery alert begins. `isOnlyQuorum`: the quorum has returned, but the incident continues. */
-export function recoverySentences(summary: RunSummary, isOnlyQuorum: boolean): Sentences {
-  const { done, outage } = summary;
+export function recoverySentences(summary: RunSummary, isOnlyQuorum: boolean, since?: string): Sentences {
+  const { done, outage, time } = summary;
+  const lengthMs = since === undefined || isOnlyQuorum ? 0 : Date.parse(time) - Date.parse(since);
   const isBack = servesAgain(summary) || isOnlyQuorum || (outage !== undefined && !matchesConfig(summary));
   const state = isBack ? "The cluster serves again" : "Resolved";
   // Any other change may only have coincided with an operator's fix, so it gets no credit.
@@ -65,7 +66,8 @@ export function recoverySentences(summary: RunSummary, isOnlyQuorum: boolean): S
   return [
     cures.length === 0 ? `${state}.` : `${state} after ${titlesOf(cures)}.`,
     others.length === 0 ? undefined : `Completed meanwhile: ${titlesOf(others)}.`,
-    outageText(summary),
+    outageText(summary) ??
+      (lengthMs >= 1_000 ? `The incident lasted at least ${duration(lengthMs)}.` : undefined),
     sparesText(summary),
     stillBroken(summary),
   ];

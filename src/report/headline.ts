@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { isSplit } from "../model/problems/problem.ts";
 import type { AdviceText } from "../model/advice/advice_text.ts";
 import { advise } from "../model/advice/advise.ts";
 import type { NamedChange } from "../model/runs/change.ts";
@@ -33,6 +34,7 @@ const SETUP_FAULTS: ReadonlyMap<string, string> = new Map([
 /** What is wrong, such as "n3 is down"; undefined if a rule only forbids a change. */
 export function situationOf(refusal: Refusal): string | undefined {
   const { reason, rule } = refusal;
+  if (isSplit(refusal)) return "two clusters serve at once";
   switch (reason?.kind) {
     case "memberSilent":
       // Under S4, the other members have confirmed that the member is down. Under S24, its state is unknown.

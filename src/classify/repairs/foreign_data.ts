@@ -77,7 +77,10 @@ function rebuildAdvice({ target: { service } }: Input, { node, neverJoined }: Fo
     neverJoined
       ? `no acknowledged write: the data has never been in a quorum, and is kept on ${node}`
       : `the writes of the cluster on ${node}, whose data is kept there`,
-    ["nobody does", advise({ run: `quorate rebuild ${service} ${node}`, which: "shows it, and asks" })],
+    [
+      "nobody does",
+      advise({ run: `quorate rebuild ${service} ${node}`, which: "shows it, and asks at a terminal" }),
+    ],
     ["another service does", LEAVE_SERVICE],
   );
   // The command makes the stop itself, and the rules have permitted it.

@@ -9,6 +9,7 @@ import { quorumOf } from "../../../src/model/quorum/quorum.ts";
 import type { Message } from "../../../src/alerts/message.ts";
 import { type Signalled, signals } from "../../../src/alerts/notifier.ts";
 import { requestsOf } from "../../../src/alerts/slack_pagerduty_alertmanager.ts";
+import { monitor } from "./monitor.ts";
 import { events, runs } from "../../unit/report/samples.ts";
 
 const everything = ["change", "refusal", "failure", "quorumLost", "recovery"] as const;
@@ -240,11 +241,14 @@ const cutOff: readonly Happening[] = [
   { event: "runEnded", outcome: "refused", changed: 0, ms: 1 },
 ];
 
-Deno.test("a fault of the manager's network is one alert for all services, and other problems get their own", async () => {
+Deno.test("silent hosts are one alert for all services in a chat, and one for each service otherwise", async () => {
   await using m = manager();
+  await using chat = monitor();
+  const receivers = { chat: { webhook: chat.url, format: "slack" as const, on: [...everything] } };
+  const alerts = { on: everything, timeoutMs: 30_000, webhook: m.webhook, receivers };
   const config = (...names: readonly string[]): Signalled => ({
     services: names.map((name) => ({ name, policy: { alertAfterMs: 0 } })),
-    alerts: { on: everything, timeoutMs: 30_000, webhook: m.webhook },
+    alerts,
   });
   const run = async (ends: Readonly<Record<string, readonly Happening[]>>): Promise<readonly string[]> => {
     m.told.splice(0);
@@ -256,14 +260,16 @@ Deno.test("a fault of the manager's network is one alert for all services, and o
   };
   const every = { a: cutOff, b: cutOff, c: cutOff };
   const { steady, refused } = runs;
-  assert.deepEqual(await run(every), ["quorumLost a,b,c"]);
+  assert.deepEqual(await run(every), ["quorumLost a", "quorumLost b", "quorumLost c"]);
+  assert.equal(chat.alerts.length, 1);
   assert.match(
-    m.told[0]?.text ?? "",
-    /^a, b, c: state unknown\. [^:]* n1 cannot be reached\. The cause may be the management node's own network\. Next: /,
+    chat.alerts[0]?.text ?? "",
+    /a, b, c: state unknown\. [^:]* n1 cannot be reached\. The cause may be the management node's own network\. Next: /,
   );
   assert.deepEqual(await run(every), []);
   assert.deepEqual(await run({ a: steady, b: steady, c: refused }), [
-    "recovery a,b",
+    "recovery a",
+    "recovery b",
     "recovery c",
     "refusal c",
   ]);

@@ -121,3 +121,26 @@ Deno.test("the text of an alert keeps the cause, even if the action then does no
     ]
   ) assert.ok(message.text.includes(text), message.text);
 });
+
+Deno.test("the alert about two clusters names them, and no symptom of the member", () => {
+  const split = {
+    ...refusal({ kind: "twoClusters", clusters: ["a", "b"], nodes: ["n3"] }),
+    rule: "S3",
+    evidence: "word ".repeat(80),
+  } as const;
+  const findings = [{ kind: "differs", topic: "files", text: "n3 refuses connections" }] as const;
+  const diagnoses = [{ node: "n3", findings, peers: [], gaps: [] }];
+  const { text } = messageOf("refusal", { ...refused("held", split), diagnoses }, {
+    host: "mg",
+    fingerprint: "f",
+  });
+  assert.match(text, /Two clusters serve at once\./);
+  assert.doesNotMatch(text, /refuses connections/);
+});
+
+Deno.test("the end of an incident without a proven outage has its duration", () => {
+  const summary = summaryOf(runs.steady);
+  const since = new Date(Date.parse(summary.time) - 85_000).toISOString();
+  const { text } = messageOf("recovery", summary, { host: "mg", fingerprint: "f", since });
+  assert.match(text, /Resolved\. The incident lasted at least 1m 25s\./);
+});

@@ -21,6 +21,7 @@ withConfig.test("status exits with 0 even if hosts are unreachable, and its JSON
     "plugin",
     "protections",
     "quorum",
+    "urgency",
   ]);
   assert.deepEqual((await Array.fromAsync(Deno.readDir(dir))).map((e) => e.name), ["quorate.yaml"]);
 });
@@ -126,7 +127,7 @@ emptyFolder.test("an unreachable webhook changes no exit code, and its secret is
   assert.equal(code, 3);
   assert.match(
     err,
-    /quorate: the refusal alert of metadata was not sent: the webhook at 127\.0\.0\.1:9 was not reached/,
+    /quorate: the quorumLost alert of metadata was not sent: the webhook at 127\.0\.0\.1:9 was not reached/,
   );
   await write(
     "quorate.yaml",

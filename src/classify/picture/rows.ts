@@ -87,10 +87,11 @@ export const portsAreOwn: FactCheck = ({ seen, target }, nodes) => {
     const holder = isMember ? connections?.listeners?.find(({ address }) => isInTheWay(address)) : undefined;
     return holder === undefined ? [] : [{ node, unit: facts.unit.name ?? "its unit", ...holder }];
   });
-  return [...Map.groupBy(found, ({ unit, port, program }) => `${unit} ${port} ${program}`).values()].flatMap(
+  return [...Map.groupBy(found, ({ port, program }) => `${port} ${program}`).values()].flatMap(
     ([first, ...others]) => {
       if (first === undefined) return [];
-      const { unit, port, program, pid } = first;
+      const { port, program, pid } = first;
+      const unit = others.every((other) => other.unit === first.unit) ? first.unit : "the configured unit";
       const names = [first, ...others].map(({ node }) => node);
       return {
         nodes: names,

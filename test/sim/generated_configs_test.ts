@@ -23,7 +23,7 @@ Deno.test("every invariant holds for generated configs", async () => {
 });
 
 Deno.test("recover is advised although the config has an option that must be removed first", async () => {
-  const seed = 931760055;
+  const seed = 48850;
   const { violation, trace } = await playSchedule(subjectOf(generatedConfig(seed)), seed);
   assert.equal(violation, undefined);
   assert.match(trace.join("\n"), /operator .*"recover".*\n(.*\n)*.*options\.archives is not supported/);

@@ -11,6 +11,8 @@ const HARMS_OF_EVENTS: Readonly<Record<string, readonly Harm[]>> = {
   "a member fails before its first latch": ["wrongDisk", "unknownState", "ownData"],
   // The operator may use the id of a server that still has its data.
   "another hand: adds": ["identity"],
+  // During a step, that looks like the step's own effect (S13). Nothing fences the removed member.
+  "another hand: member remove": ["hold", "foreignData"],
   "a host is reinstalled before its peers have a latch": ["wrongDisk"],
   // After many failed starts, the next try may be later than the end of the schedule.
   "a host could never start its service": ["failedChange"],

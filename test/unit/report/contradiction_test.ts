@@ -24,6 +24,7 @@ const state = input(
           enabled: "disabled",
           restarts: 0,
           result: "success",
+          mainPid: undefined,
         },
         connections: { own: [], incoming: [], logins: [], outgoing: [], isTruncated: false, listeners },
       },

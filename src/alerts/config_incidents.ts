@@ -192,7 +192,7 @@ interface CommonError {
   readonly told: Set<string>;
 }
 
-/** The receivers that an earlier file with the same error does not have. Adds them to those that are told. */
+/** The receivers that an earlier file with the same error does not have. Adds them to `told`. */
 function furtherChannels(alerts: Receivers | undefined, told: Set<string>): readonly AlertChannel[] {
   const further = receiversOf(alerts).filter((receiver) => !told.has(destinationOf(receiver)));
   for (const receiver of further) if (receiver.on.includes("refusal")) told.add(destinationOf(receiver));

@@ -9,7 +9,7 @@ const mistakes = [
 ];
 
 for (const { mistake, edit } of mistakes) {
-  emptyFolder.test(`each last known receiver is told once of ${mistake} in the shared file`, async ({ run, write, dir }) => {
+  emptyFolder.test(`each last known receiver gets one alert about ${mistake} in the shared file`, async ({ run, write, dir }) => {
     await using server = monitor();
     await Deno.mkdir(`${dir}/conf.d`);
     const shared = `alerts: { webhook: "${server.url}/all", heartbeat: "${server.url}/beat-all" }\n# end\n`;

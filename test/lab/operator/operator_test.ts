@@ -84,7 +84,7 @@ async function failuresOf(
     const hasReported = /^quorate (audit|init) /.test(command) && code !== 1 && TITLE.test(screen);
     if (code !== 0 && !hasReported) failures.push(command);
     // After a manual fix, the next screen may say how to start the members.
-    if (command === AUDIT && nextOf(screen).commands[0]?.startsWith("quorate init")) {
+    if (command === AUDIT && /^(Next)? +quorate init/m.test(screen)) {
       failures.push(...await failuresOf(site, shell, nextOf(screen).commands));
     }
   }

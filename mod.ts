@@ -360,6 +360,7 @@ export {
   movingDataAside,
   oneAtATime,
   ONLY_ON_OWN_DATA,
+  RECOVERING_BY_HAND,
 } from "./src/model/advice/manual_work.ts";
 export type { AdviceText } from "./src/model/advice/advice_text.ts";
 export { type AdviceStep, advise, adviseAll, adviseOn } from "./src/model/advice/advise.ts";

@@ -14,6 +14,7 @@ import {
   inContainer,
   inImage,
   oneAtATime,
+  RECOVERING_BY_HAND,
   type Refusal,
 } from "quorate";
 import { isStatic, type ZooKeeperOptions } from "../options.ts";
@@ -59,9 +60,17 @@ function unverified(change: Change): Refusal | undefined {
   if (onlyLatches || ["restart", "repairCrashed", "repairWiped", "task"].includes(change.case)) {
     return undefined;
   }
-  return {
+  const refusal = {
     rule: "S22",
     evidence: `this kind of change (${change.case}) is not verified for ZooKeeper in containers: ${LIMIT}`,
+    reason: { kind: "unsupported", what: "container" },
+    preconditions: [{ kind: "changedByHand", what: "container" }],
+  } as const;
+  if (change.case === "recover" || change.case === "restore") {
+    return { ...refusal, unblock: RECOVERING_BY_HAND };
+  }
+  return {
+    ...refusal,
     unblock: advise(
       { note: "this change has to be made by hand" },
       "then",
@@ -70,8 +79,6 @@ function unverified(change: Change): Refusal | undefined {
       CHANGING_MEMBERS,
     ),
     effect: { does: "restarts" },
-    reason: { kind: "unsupported", what: "container" },
-    preconditions: [{ kind: "changedByHand", what: "container" }],
   };
 }
 

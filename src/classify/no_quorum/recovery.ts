@@ -33,7 +33,8 @@ interface Recovered {
 type Disks = Readonly<Record<string, Surveyed>>;
 
 /** Why the config alone rules out a recovery. It is known before a snapshot is downloaded, or a host is checked. */
-export const recoveryRuledOut = ({ target }: Recovered): Refusal | undefined => readOnly(target);
+export const recoveryRuledOut = ({ target }: Recovered): Refusal | undefined =>
+  readOnly(target, { case: "recover" });
 
 /** Chooses the disk to recover from, or refuses. The result names the writes that only a backup may have. */
 export function chooseRecovery(

@@ -35,6 +35,12 @@ export const CHANGING_MEMBERS: AdviceText = asAdvice(
   "Add or remove one voter at a time, and only while the others hold the quorum. A node that joins must have no earlier data",
 );
 
+/** The advice in place of a `recover` or a `restore` that Quorate cannot make, with its caution (S19). */
+export const RECOVERING_BY_HAND: AdviceText = asAdvice(
+  "the new cluster has to be started by hand, with the service's own procedure, from the newest intact data. " +
+    "First stop all members, keep them stopped, and copy their data: no former member may serve beside the new cluster",
+);
+
 /** The caution that follows advice to start a member whose data Quorate has not identified (S3). */
 export const ONLY_ON_OWN_DATA: AdviceText = asAdvice(
   "Start a member only on the data that it last used in this cluster: with other data it could overwrite the other members' data",

@@ -9,7 +9,8 @@
 import { type AdviceStep, advise } from "../../model/advice/advise.ts";
 import type { Change, VersionChange } from "../../model/runs/change.ts";
 import { deferral } from "../../model/policy/deferral.ts";
-import { CHANGING_MEMBERS } from "../../model/advice/manual_work.ts";
+import type { AdviceText } from "../../model/advice/advice_text.ts";
+import { CHANGING_MEMBERS, RECOVERING_BY_HAND } from "../../model/advice/manual_work.ts";
 import { memberText, type Observation, type Target, voters } from "../../model/facts/observation.ts";
 import { quorate } from "../../model/advice/remedy.ts";
 import { pauseCommand, pauseText, resumeCommand, type StatedPause } from "../../model/policy/pause.ts";
@@ -71,13 +72,9 @@ export function overduePause({ service, policy: { pause } }: Target): Refusal | 
 }
 
 /** The refusal for a read-only service. Unlike a pause, it also applies to an operator's requests and to a recovery. */
-export function readOnly({ service, policy }: Target, change?: Change): Refusal | undefined {
+export function readOnly({ service, policy }: Target, change?: RefusedChange): Refusal | undefined {
   if (policy.readOnly === undefined) return undefined;
-  const firstStep = change?.case === "repairCrashed" && !change.stalled
-    ? advise({
-      start: `the service on ${change.node.name} by hand, with the data that it last used in this cluster`,
-    })
-    : advise({ note: "the change has to be made by hand" }, CHANGING_MEMBERS);
+  const firstStep = manualWorkFor(change);
   return {
     rule: "S23",
     evidence:
@@ -91,6 +88,18 @@ export function readOnly({ service, policy }: Target, change?: Change): Refusal 
     firstStep,
     reason: { kind: "readOnly" },
   };
+}
+
+/** A recovery is refused before its disk is chosen. */
+type RefusedChange = Change | { readonly case: "recover" };
+
+function manualWorkFor(change: RefusedChange | undefined): AdviceText {
+  if (change?.case === "recover" || change?.case === "restore") return RECOVERING_BY_HAND;
+  return change?.case === "repairCrashed" && !change.stalled
+    ? advise({
+      start: `the service on ${change.node.name} by hand, with the data that it last used in this cluster`,
+    })
+    : advise({ note: "the change has to be made by hand" }, CHANGING_MEMBERS);
 }
 
 /** Why the last member is not upgraded yet, or undefined. */

@@ -1,6 +1,9 @@
 /** A read-only service is observed, and never changed. */
 import assert from "node:assert/strict";
 import type { Input } from "../../../src/classify/input.ts";
+import { recoveryRuledOut } from "../../../src/classify/no_quorum/recovery.ts";
+import { sampleCase } from "../../../src/plan/sample.ts";
+import { readOnly as readOnlyRule } from "../../../src/rules/policy/s23_paused.ts";
 import { target } from "../core_samples.ts";
 import { crashed, hosts, judge, three } from "./judge.ts";
 
@@ -34,4 +37,21 @@ Deno.test("a read-only service does not block the maintenance of a host that has
       request: { do: "maintain", node, forMs: 1, token: "t", by: "me", why: "a test" },
     });
   assert.deepEqual([maintain("n4"), maintain("n3")], ["steady", "refused S23"]);
+});
+
+Deno.test("the advice for a read-only service that needs a new cluster does not assume a quorum", () => {
+  const refusalOf = (kind: "add" | "recover" | "restore") =>
+    readOnlyRule(readOnly.target, sampleCase(readOnly.target, kind).change);
+  assert.match(refusalOf("add")?.unblock ?? "", /only while the others hold the quorum/);
+  for (
+    const refusal of [
+      refusalOf("recover"),
+      refusalOf("restore"),
+      recoveryRuledOut({ ...readOnly, service: {} }),
+    ]
+  ) {
+    const { unblock } = refusal ?? assert.fail();
+    assert.match(unblock, /^the new cluster has to be started by hand.* stop all members.*policy\.readOnly/);
+    assert.doesNotMatch(unblock, /hold the quorum/);
+  }
 });

@@ -280,8 +280,15 @@ export class Operator {
     const task = manualWorkFor(world, refusal, this.#leaving);
     if (task !== undefined) return task;
     const preconditions = preconditionsOf(refusal);
-    if (preconditions.some((one) => one.kind === "changedByHand" && one.what === "chooseData")) {
-      return { name: "chooses the right data", work: () => this.#chooseData() };
+    const asksFor = (what: string): boolean =>
+      preconditions.some((one) => one.kind === "changedByHand" && one.what === what);
+    if (asksFor("chooseData")) return { name: "chooses the right data", work: () => this.#chooseData() };
+    // The quorum is lost, and only `policy.readOnly` rules out a recovery. Other work stays read-only (`isLimit`).
+    if (asksFor("readOnly")) {
+      return {
+        name: "removes policy.readOnly",
+        work: () => this.config.isWritable = true,
+      };
     }
     return preconditions.map((one) => taskToMeet(world, one)).find((one) => one !== undefined);
   }
@@ -366,6 +373,7 @@ export class Operator {
     return JSON.stringify([
       config.desired.map((node) => node.name),
       config.policy,
+      config.isWritable,
       config.version,
       world.record()?.map((member) => member.id),
       hosts,

@@ -334,9 +334,9 @@ class Played {
   async #run(manager: SimulatedManager, faulty: boolean, args: readonly string[] = APPLY): Promise<void> {
     const world = this.#world;
     const random = this.#random.fork();
-    const { desired, paused, version } = this.#config;
+    const { desired, version } = this.#config;
     const id = ++this.#runs;
-    const policy = { ...this.subject.target.policy, ...this.#config.policy, paused };
+    const policy = this.#config.editedPolicy(this.subject.target.policy);
     const wanted = version === undefined ? {} : { version };
     const { spares: configured = [], ...rest } = this.subject.target;
     const spares = this.#config.stillSpares(configured);

@@ -42,3 +42,20 @@ Deno.test("a rebuild after a failed start waits until the cluster is stable afte
   assert.equal(violation, undefined);
   assert.match(trace.join("\n"), /promote:n5(.*\n)*.*step start:n3 failed/);
 });
+
+for (const seed of [5032, 9695]) {
+  Deno.test(`a read-only cluster with damaged disks is recovered once policy.readOnly is removed (seed ${seed})`, async () => {
+    const config = generatedConfig(seed);
+    assert.equal((await playSchedule(subjectOf(config), seed)).violation, undefined);
+
+    // Containers do not support `archives`, and the simulated operator removes no option.
+    const { archives: _, ...options } = config.services.store.options ?? {};
+    const supported = { ...config, services: { store: { ...config.services.store, options } } };
+    const { violation, outcome, trace } = await playSchedule(subjectOf(supported), seed);
+    assert.deepEqual([violation, outcome], [undefined, "steady"]);
+    assert.match(
+      trace.join("\n"),
+      /quorum lost: .*damaged[^]*removes policy\.readOnly[^]*quorate recover store/,
+    );
+  });
+}

@@ -14,6 +14,8 @@ export class EditedConfig {
   version: string | undefined;
   /** What an operator has set under `policy:`. */
   policy: Partial<Policy> = {};
+  /** An operator has removed `policy.readOnly`. */
+  isWritable = false;
   readonly #removed = new Set<string>();
 
   constructor(
@@ -27,6 +29,12 @@ export class EditedConfig {
     this.version = version;
     this.world.count("the config asks for a version");
     this.world.tell("config", `version: ${version}`);
+  }
+
+  /** The configured policy, with the operator's edits. */
+  editedPolicy(configured: Policy): Policy {
+    const { readOnly: _, ...writable } = configured;
+    return { ...this.isWritable ? writable : configured, ...this.policy, paused: this.paused };
   }
 
   /** Takes a node out of `members:`. `replace`: puts a free one in its place, if there is one. */

@@ -23,6 +23,14 @@ for (const [at, name] of (Object.keys(kinds) as KindName[]).entries()) {
   });
 }
 
+Deno.test("a replaced member that the waiting edit takes out does not serve as a spare", async () => {
+  const judged = await judge(storyOf("metad", 2243));
+  assert.equal(judged.exception, "a dropped spare", reportOf(judged));
+  assert.ok(judged.twin.changes.includes("replace n2→n4"), reportOf(judged));
+  assert.equal(judged.edited.endState()["n4"], undefined);
+  assert.match(judged.edited.world.trace.join("\n"), /refused: S3 .* on n2: .*no spare is left/);
+});
+
 const bug = (
   name: string,
   find: string,

@@ -14,6 +14,7 @@ export const exceptions: Readonly<Record<string, (twins: Twins) => Promise<EndSt
   "a cure": async (twins) => isCure(twins) ? await withEditedMembers(twins) : undefined,
   "a forgotten repair": async (twins) => isForgotten(twins) ? await withEditedMembers(twins) : undefined,
   "a swapped spare": withSwappedSpare,
+  "a dropped spare": withDroppedSpare,
 };
 
 /**
@@ -74,16 +75,31 @@ async function withEditedMembers({ story, twin }: Twins): Promise<EndState> {
  */
 async function withSwappedSpare({ story, edited }: Twins): Promise<EndState | undefined> {
   const [swapped] = leaving(story.edits.filter((edit) => edit.do === "swap"));
-  const { spare = "", ...withoutSpare } = story;
   if (swapped === undefined) return undefined;
-  const unreplaced = (await new Play(withoutSpare, []).play()).endState();
-  if (edited.endState()[spare] === undefined) return unreplaced;
-  const faults = story.faults.filter(({ node }) => node === swapped);
-  return withNodesOf(
-    (await new Play({ ...story, faults }, []).play()).endState(),
-    [swapped, spare],
-    unreplaced,
+  const isSpareUsed = edited.endState()[story.spare ?? ""] !== undefined;
+  return isSpareUsed ? await withSpareOnlyFor(story, swapped) : await withoutSpare(story);
+}
+
+/**
+ * The same limit: a member that a spare has replaced serves as a spare only while `members:` lists it. Otherwise neither
+ * the config nor the member list has that host, and nothing distinguishes it from a host that was retired for good.
+ */
+async function withDroppedSpare({ story, twin, edited }: Twins): Promise<EndState | undefined> {
+  const dropped = leaving(story.edits.filter((edit) => edit.do !== "swap")).find((node) =>
+    edited.changes.includes(`replace ${node}→${story.spare}`) &&
+    twin.changes.some((change) => change.endsWith(`→${node}`))
   );
+  return dropped === undefined ? undefined : await withSpareOnlyFor(story, dropped);
+}
+
+const withoutSpare = async ({ spare: _, ...story }: Story): Promise<EndState> =>
+  (await new Play(story, []).play()).endState();
+
+/** The end state without the edit, if the spare could replace only this member. */
+async function withSpareOnlyFor(story: Story, member: string): Promise<EndState> {
+  const faults = story.faults.filter(({ node }) => node === member);
+  const replaced = (await new Play({ ...story, faults }, []).play()).endState();
+  return withNodesOf(replaced, [member, story.spare], await withoutSpare(story));
 }
 
 /** `state`, with these nodes as they are in `source`. */

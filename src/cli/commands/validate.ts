@@ -3,7 +3,10 @@
  *
  * @module
  */
+import type { Config } from "../../config/config.ts";
 import { missingFiles } from "../../config/local_files.ts";
+import type { ConfigFinding } from "../../config/source_positions.ts";
+import { cutOffRefusalOf } from "../../manager/accepted_config.ts";
 import { configSummary } from "../../report/config_summary.ts";
 import { mistakesIn, unreadableCas } from "../../manager/config_review.ts";
 import { type Cli, EXIT, type GlobalFlags, print } from "../cli.ts";
@@ -21,6 +24,7 @@ export async function validate(
   flags: GlobalFlags & { readonly effective?: boolean },
 ): Promise<number> {
   const read = await readConfigs(cli, flags, !flags.quiet, async (config) => [
+    ...truncation(config),
     ...await mistakesIn(config),
     ...unreadableCas(config, cli.cwd),
     ...await missingFiles(config, cli.cwd, cli.env.HOME),
@@ -31,4 +35,12 @@ export async function validate(
     cli.out.write(read.configs.map((config) => effectiveText(config, configFormat)).join("---\n"));
   } else if (!flags.quiet) print(cli, flags, read.configs.flatMap(configSummary));
   return withBroken(read, EXIT.ok);
+}
+
+/** Only a warning, because the file may have been shortened on purpose, and runs still repair with it. */
+function truncation(config: Config): readonly ConfigFinding[] {
+  const refusal = cutOffRefusalOf(config);
+  if (refusal === undefined) return [];
+  const said = { message: refusal.evidence, hint: refusal.unblock };
+  return [{ severity: "warning", place: ["services"], on: "key", said }];
 }

@@ -122,7 +122,7 @@ export async function commandsPage(): Promise<string> {
     'If the members run but Quorate cannot query them, `quorate_quorum_held` keeps its last value, and `quorate_refused{rule="S24"}` is 1. ' +
     "If `quorate_voters_healthy` equals `quorate_voters_needed`, one more failure would cost the quorum.",
     "## The assessment",
-    "With `-o json`, `status`, `plan` and `audit` have the first screen under `assessment`:",
+    "With `-o json`, `status`, `plan` and `audit` have the state, the problems and the advice under `assessment`:",
     list(assessmentFields),
     "## The journal",
     "`quorate journal -o json` prints one event on each line. `--since` has no counterpart for the end, so filter by `time`. " +

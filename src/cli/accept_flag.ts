@@ -26,7 +26,7 @@ export const acceptFlag = {
   parse: (input: string): readonly RuleName[] => input.split(",").map((word) => ruleNamed(word.trim())),
   optional: true,
   placeholder: "RULE",
-  brief: "Ask whether to pass this rule where it protects only availability; several are separated by commas",
+  brief: "Ask whether to override this rule where it protects only availability; separate several by commas",
 } as const;
 
 function ruleNamed(word: string): RuleName {

@@ -6,7 +6,7 @@
 # The variables etcd_http_urls and etcd_whitelist have the listen-client-http-urls and the host-whitelist of this node's member.
 # HTTP counts bytes, and in this locale a letter is one.
 LC_ALL=C
-url=$1 ids=$2 cluster=$3 port=$4 token='' requests='' authority='' openssl=''
+url=$1 ids=$2 cluster=$3 port=$4 headers='' requests='' authority='' openssl=''
 IFS=, read -r -a http_urls <<<"${etcd_http_urls-}"
 IFS=, read -r -a whitelist <<<"${etcd_whitelist-}"
 
@@ -47,7 +47,7 @@ find_own_gateway() {
 # PATH JSON [close]: one request more. etcd answers those of a connection one after the other.
 post() {
 	printf -v requests '%sPOST /v3/%s HTTP/1.0\r\nHost: %s\r\nConnection: %s\r\n%sContent-Length: %s\r\n\r\n%s' \
-		"$requests" "$1" "$authority" "${3:-keep-alive}" "$token" "${#2}" "$2"
+		"$requests" "$1" "$authority" "${3:-keep-alive}" "$headers" "${#2}" "$2"
 }
 
 # Sets $said to the line with a JSON list. A peer port closes the connection only 5 s after its answer (seen on 3.7.4).
@@ -165,11 +165,11 @@ why_not() {
 }
 
 use_token() {
-	granted=$1 token="Authorization: $1"$'\r\n'
+	granted=$1 headers="Authorization: $1"$'\r\n'
 	echo 'authentication is on' >&2
 }
 
-# URL: sets $token, with which requests go as ETCDCTL_USER. Without authentication none is needed.
+# URL: gets the token with which requests go as ETCDCTL_USER. Without authentication none is needed.
 login() {
 	local name=$ETCDCTL_USER password=$ETCDCTL_PASSWORD
 	[[ -n $password || $name != *:* ]] || name=${ETCDCTL_USER%%:*} password=${ETCDCTL_USER#*:}
@@ -218,7 +218,7 @@ if [ "$ids" = token ]; then
 		address_to "$name"
 		login "$url" || [[ $said != HTTP/1.?' 421 '* ]] && break
 	done
-	[ -n "$token" ] && printf '%s\n' "$granted"
+	[ -n "$headers" ] && printf '%s\n' "$granted"
 	exit
 fi
 
@@ -262,6 +262,8 @@ if [ -n "$ETCDCTL_USER" ] && ! login "$url"; then
 	login_at_voter
 fi
 post maintenance/status '{}'
+# Without a leader, etcd refuses requests with this header. Others would wait for 7 s, and delay a stop of the member for as long.
+headers+=$'Grpc-Metadata-hasleader: true\r\n'
 # Listing the alarms is an entry in the log, and changes nothing. A member that cannot store it answers no later request.
 post maintenance/alarm '{}'
 post maintenance/status '{}'

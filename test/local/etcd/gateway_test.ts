@@ -44,6 +44,14 @@ Deno.test("a healthy member yields the same facts over HTTP as through etcdctl",
   ]);
 });
 
+Deno.test("no request waits for a leader, because that would delay a stop of the member", async () => {
+  await using one = await host(() => all);
+  await one.look();
+  const requests = (one.requests[0] ?? "").split("POST ").slice(1);
+  const needLeader = requests.map((request) => request.includes("\r\nGrpc-Metadata-hasleader: true\r\n"));
+  assert.deepEqual(needLeader, [false, true, true, true, true]);
+});
+
 Deno.test("a learner reports its status over HTTP, although it serves nothing else", async () => {
   const refused = "HTTP/1.0 503 Service Unavailable\r\nContent-Length: 2\r\n\r\n{}";
   const itself = answer(status.replace(/\}$/, ',"isLearner":true}'));

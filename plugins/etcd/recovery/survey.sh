@@ -102,7 +102,8 @@ etcd_read_end() {
 etcd_log_survey() {
 	etcd_read_end "$1" || return
 	printf '%s\n' "$etcd_said"
-	[ "$(tail -c +$((etcd_end + 4097)) -- "$etcd_segment" | tr -d '\000' | head -c 1 | wc -c)" = 0 ] || echo gap
+	# The rest of a segment is up to 64 MB of zeros. dd only moves the position in the file, and grep finds any other byte.
+	if { dd bs=1 skip=$((etcd_end + 4096)) count=0 2>/dev/null && LC_ALL=C grep -qz .; } <"$etcd_segment"; then echo gap; fi
 }
 
 # UNIT FILE: if the unit keeps failing, tests the database as `restore` would, and prints the first errors. A running etcd locks the file.

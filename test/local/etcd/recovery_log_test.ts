@@ -197,6 +197,7 @@ Deno.test("the survey reports a log that goes on after a hole", async () => {
   assert.deepEqual([whole.log, whole.gap], [{ term: 2n, index: 2n }, undefined]);
   assert.deepEqual(holed.log, whole.log);
   assert.match(holed.gap ?? "", /unreadable after index 2/);
+  for (const byte of [10, 255]) assert.equal((await surveyed([0, byte, 0])).gap, holed.gap, `byte ${byte}`);
 });
 
 Deno.test("a leader's snapshot advances the log once it is committed, and a member's own does not shorten it", async () => {

@@ -157,6 +157,7 @@ quorate_runner_create_unit() (
 # Reads: quorate_runner_deadline, quorate_runner_folder, quorate_runner_kills, quorate_runner_pid (from quorate_runner_start).
 # Reads: quorate_runner_unit (from quorate_runner_start); quorate_runner_seconds (from quorate_runner_options).
 quorate_runner_wait() {
+	runner_looks=0
 	while [ -e "/proc/$quorate_runner_pid" ]; do
 		if "$@" 2>/dev/null; then return 0; fi
 		# The member may share this disk, so 16 MiB have to stay free.
@@ -165,7 +166,9 @@ quorate_runner_wait() {
 			quorate_fail "the temporary instance was stopped, because the disk of $quorate_runner_folder is almost full: free some space there"
 			return 125
 		fi
-		sleep 0.2
+		# Small data is loaded at once, so the first pauses are short.
+		runner_looks=$((runner_looks + 1))
+		if [ "$runner_looks" -le 8 ]; then sleep 0.03; else sleep 0.2; fi
 	done
 	if [ "$(quorate_oom_kills)" != "$quorate_runner_kills" ]; then
 		quorate_fail "the temporary instance has exited while the kernel was killing processes for lack of memory: free some memory"

@@ -37,9 +37,7 @@ export const checkShell =
 /** Only `askScript` has this, so that a steady run does not pay for it. The readiness checks send such a script to every node. */
 const removeAbandoned = `${
   terse(abandonedFoldersShell).trimStart()
-}for tmp in /run/quorate.?????? /dev/shm/quorate.??????; do
-[ ! -d "$tmp" ] || look_remove_abandoned "$tmp" >/dev/null 2>&1
-done
+}look_remove_abandoned /run/quorate.?????? /dev/shm/quorate.?????? >/dev/null 2>&1
 `;
 
 /** The timeout of the whole check in milliseconds, to pass to `Fleet.run`. Its parts need 8 s at most. */

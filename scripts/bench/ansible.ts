@@ -87,9 +87,9 @@ export async function ansible(
   await Deno.writeTextFile(`${lab.dir}/repair.yml`, stringify(PLAYBOOK));
 
   const spans = `${lab.dir}/spans.json`;
-  const byQuorate = (program: readonly string[]) => ({
+  const byQuorate = (program: readonly string[], state = site.state) => ({
     members: THREE,
-    argv: () => [...program, "apply", "-c", config, "--state", site.state, "-o", "json"],
+    argv: () => [...program, "apply", "-c", config, "--state", state, "-o", "json"],
   });
   const tools = {
     ours: byQuorate(hasTimelines ? traced(spans) : await shipped()),
@@ -97,8 +97,10 @@ export async function ansible(
       members: BY_ANSIBLE,
       argv: (broken: string, peer: string) => playbookCommand(lab.dir, broken, peer),
     },
-    ...against !== undefined && { [against]: byQuorate(await shipped(against)) },
+    ...against !== undefined && { [against]: byQuorate(await shipped(against), `${site.state}-other`) },
   };
+  // Cron has run each version before the fault, so its state directory and the runtime's code cache exist.
+  for (const [name, { argv }] of Object.entries(tools)) if (name !== ANSIBLE) await cost(lab, argv("", ""));
   const times = new Map<string, number[]>();
   for (let round = 0; round < rounds; round++) {
     for (const [kind, fault] of Object.entries(FAULTS)) {

@@ -3,7 +3,7 @@
  *
  * `deno task release [--tag vVERSION | --untested] [--out DIR]`
  *
- * It builds nothing unless the release gate has passed with this source. With `--tag`, the source must also be that version.
+ * It builds nothing unless the release gate has passed, and lists the jobs that are missing. With `--tag`, the source must also be that version.
  * `--untested` builds without the pass, as the gate itself must.
  *
  * @module
@@ -14,7 +14,8 @@ import about from "../deno.json" with { type: "json" };
 import { writeSums } from "./compile/checksums.ts";
 import { must } from "./compile/process.ts";
 import { releaseNotes } from "./compile/release_notes.ts";
-import { hasGatePass } from "./test/gate_pass.ts";
+import { Gate, GateError } from "./test/gate.ts";
+import { releaseStages } from "./test/jobs.ts";
 import { TestRecord } from "./test/record.ts";
 
 const root = fileURLToPath(new URL("../", import.meta.url));
@@ -40,10 +41,11 @@ if (tag !== undefined) {
   }
   if (untested) refuse("A tagged release cannot be --untested.");
 }
-if (!untested && !hasGatePass(new TestRecord())) {
-  refuse(
-    "The release gate has not passed with this source. Commit all changes and run `deno task test --release`, or build with --untested.",
-  );
+try {
+  if (!untested) new Gate(new TestRecord(), releaseStages().flat()).requirePass();
+} catch (error) {
+  if (!(error instanceof GateError)) throw error;
+  refuse(`${error.message}\nWithout the gate, build with --untested.`);
 }
 
 const compile = new Deno.Command(Deno.execPath(), {

@@ -16,6 +16,8 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+          # The results of the gate name earlier commits.
+          fetch-depth: 0
       - name: Build
         run: npx -y deno@2.9.5 task release --tag "$GITHUB_REF_NAME"
       - name: Create the draft

@@ -105,7 +105,10 @@ export const longTasks: readonly Job[] = [
   ...searching,
 ];
 
-/** The two stages of `--release`. The prefixes keep a short job from being recorded as its long form. */
+/** The prefix of the gate's last stage. That stage is the default run, and every fix repeats it. */
+export const FINAL = "final/";
+
+/** The three stages of `--release`. The prefixes keep a short job from being recorded as its long form. */
 export const releaseStages = (): readonly (readonly Job[])[] =>
   [
     defaultRunOfGate().map((job): Job => ({
@@ -119,6 +122,7 @@ export const releaseStages = (): readonly (readonly Job[])[] =>
       ...jobsOf(gateInFull, true).map((job) => ({ ...job, name: `release/${job.name}` })),
       ...jobsIn(gateLocal, "local", "release/"),
     ],
+    jobsOf([]).map((job) => ({ ...job, name: FINAL + job.name })),
   ].map((jobs) => longestFirst(jobs));
 
 /** The gate's job that runs the local test files again as root, if root makes a difference to them. */
@@ -154,17 +158,18 @@ export const groupNames: readonly string[] = [
   ]),
 ];
 
-/** The seconds that earlier runs measured; `--times` writes them. They only decide the order of the jobs. */
+/** The seconds that earlier runs measured; `--times` writes them. They only decide when a job begins. */
 const times: Readonly<Record<string, number>> = written;
 
 /** The jobs of `--long` have the names of their short forms, so their times have this prefix. */
 export const LONG_TIMES = "long/";
 
-function longestFirst(jobs: readonly Job[], prefix = ""): readonly Job[] {
-  const seconds = ({ name }: Job): number =>
-    times[prefix + name] ?? times[name.replace(/^default\//, "")] ?? 0;
-  return jobs.toSorted((a, b) => seconds(b) - seconds(a));
-}
+/** How long the job has taken in an earlier run, or 0 if that is unknown. */
+export const expectedSeconds = ({ name }: Job, prefix = ""): number =>
+  times[prefix + name] ?? times[name.replace(/^(default|final)\//, "")] ?? 0;
+
+const longestFirst = (jobs: readonly Job[], prefix = ""): readonly Job[] =>
+  jobs.toSorted((a, b) => expectedSeconds(b, prefix) - expectedSeconds(a, prefix));
 
 /**
  * Returns the selected jobs, the longest first. A name selects a level, a group, a file, or else all jobs

@@ -5,9 +5,10 @@
  * `deno task test [FLAG…] [NAME…]`, where a name is a level, a group, or the beginning of a test's path.
  *
  * - `--release` runs the release gate, on a commit without changes. `deno task release` requires its pass.
+ *   `--candidate COMMIT` names the commit from which its results count. With `--hours N`, it stops at that time.
  * - `--long` runs every test in full, and the long tasks. The seed chooses among versions and kill points.
  *   With `--hours N`, it takes those that have waited longest.
- * - Both record each result, and skip what has passed at this commit, unless `--again` is given. `--list` only prints the results.
+ * - Both record each result, and skip what has passed, unless `--again` is given. `--list` only prints the results.
  * - `--search HOURS` runs the tests that have waited longest, with a fresh seed, and stops at that time.
  * - `--seed N` gives `--long` or `--search` that seed. All other runs have a fixed one.
  * - `--lanes N` runs about N jobs at a time. By default that depends on the cores and the memory.
@@ -21,11 +22,20 @@ import { hostObstacle } from "../../test/hosts/machine.ts";
 import { must } from "../../test/hosts/process.ts";
 import { provideSystem } from "../../test/hosts/release.ts";
 import { setup } from "../../test/hosts/setup.ts";
-import { groupNames, type Job, jobsOf, leftOut, LONG_TIMES, releaseStages, searchJobs } from "./jobs.ts";
-import { writeGatePass } from "./gate_pass.ts";
+import {
+  expectedSeconds,
+  groupNames,
+  type Job,
+  jobsOf,
+  leftOut,
+  LONG_TIMES,
+  releaseStages,
+  searchJobs,
+} from "./jobs.ts";
+import { Gate, GateError } from "./gate.ts";
 import { dependsOn } from "./pages.ts";
 import { FIXED_SEED } from "../../test/seed.ts";
-import { GATE_PASS_FILE, type Result, resultText, TestRecord } from "./record.ts";
+import { GATE_FILE, type Result, resultText, TestRecord } from "./record.ts";
 import { installPrograms } from "./programs.ts";
 import { fits, longestWaiting } from "./rotation.ts";
 import { type Ended, type Lanes, runAll, stopAll } from "./run.ts";
@@ -51,6 +61,7 @@ const options = {
   again: toggle,
   list: toggle,
   times: toggle,
+  candidate: text,
   hours: text,
   lanes: text,
   search: text,
@@ -64,12 +75,19 @@ const mistake = usageMistake();
 if (mistake !== undefined) refuse(mistake);
 
 const record = new TestRecord();
-const results = record.latest();
+const gate = release ? new Gate(record, releaseStages().flat()) : undefined;
+if (flags.candidate !== undefined) orRefuse(() => gate?.nameCandidate(flags.candidate ?? ""));
+const results = orRefuse(() => gate?.results()) ?? record.latest();
+// The list of jobs is also useful before a candidate is named.
+const openJobs = flags.list && results.size === 0 ? undefined : orRefuse(() => gate?.openJobs());
 const commit = records ? record.cleanCommit() : undefined;
 const seed = Number(flags.seed ?? (isSearch ? freshSeed() : FIXED_SEED));
 const asked = askedStages();
 if (flags.list) {
-  for (const { name } of asked.flat()) console.log(`${name}  ${resultText(results.get(name))}`);
+  for (const { name } of asked.flat()) {
+    const why = openJobs?.find(({ job }) => job.name === name)?.why;
+    console.log(`${name}  ${why === undefined ? resultText(results.get(name)) : `OPEN: ${why}`}`);
+  }
   Deno.exit();
 }
 if (records && commit === undefined) {
@@ -78,9 +96,10 @@ if (records && commit === undefined) {
     "Nothing is recorded or skipped, because the source is not that of a commit: see `git status`.",
   );
 }
+const testedCommit = gate?.testedCommit();
 if (isSearch) console.log(`The seed is ${seed}.`);
 const done = flags.again ? [] : asked.flat().filter((job) => hasPassed(job, results.get(job.name)));
-for (const { name } of done) console.log(`── ${name}: has passed with this source; --again repeats it`);
+for (const { name } of done) console.log(`── ${name}: has passed; --again repeats it`);
 const stages = asked.map((jobs) =>
   jobs.filter((job) => !done.includes(job)).map((job) => withSeed(job, seedOf(job)))
 );
@@ -105,15 +124,15 @@ if (known === undefined) await installPrograms(stages.flat()).catch(failInstall)
 const obstacle = startsHosts ? prepared() : Promise.resolve(known);
 const ends: Ended[] = [];
 if (isSearch) ends.push(...await search(stages.flat()));
-else for (const [at, jobs] of stages.entries()) ends.push(...await runAll(jobs, lanesOf(at), note));
+else ends.push(...await runStages());
 // The signal's listener ends this process, once the hosts are gone.
 if (interrupted) await new Promise(() => {});
 
 // A job that was stopped at its time limit may have left hosts.
 if (startsHosts && ends.some(({ failed }) => failed > 0)) sweep();
 if (flags.times) writeTimes();
-if (release) concludeGate();
-if (flags.hours !== undefined || isSearch) {
+if (gate) concludeGate(gate);
+else if (flags.hours !== undefined || isSearch) {
   console.log(`\n${stages.flat().length - ends.length} jobs wait for a later run.`);
 }
 const isStrict = records || hasInstallFailed || ["true", "1"].includes(Deno.env.get("CI") ?? "");
@@ -124,6 +143,15 @@ Deno.exit(summary.hasPassed ? 0 : 1);
 function refuse(problem: string): never {
   console.error(problem);
   Deno.exit(64);
+}
+
+function orRefuse<T>(useGate: () => T): T {
+  try {
+    return useGate();
+  } catch (error) {
+    if (error instanceof GateError) refuse(error.message);
+    throw error;
+  }
 }
 
 function argumentsOrExit(): ReturnType<
@@ -155,8 +183,24 @@ function seedOf(job: Job): number {
 }
 
 function hasPassed(job: Job, result: Result | undefined): boolean {
+  if (openJobs) return !openJobs.some((open) => open.job.name === job.name);
   return commit !== undefined && result?.seed === seed &&
     record.hasPassedAt(result, commit, (path) => dependsOn(job, path));
+}
+
+function secondsLeft(): number {
+  return Number(flags.hours ?? Infinity) * 3600 - performance.now() / 1000;
+}
+
+/** Runs one stage after the other. The gate stops its running jobs when the time is over. */
+async function runStages(): Promise<readonly Ended[]> {
+  const hasDeadline = release && flags.hours !== undefined;
+  const deadline = hasDeadline ? setTimeout(stopAll, Math.max(0, secondsLeft()) * 1000) : undefined;
+  const ended: Ended[] = [];
+  for (const [at, jobs] of stages.entries()) ended.push(...await runAll(jobs, lanesOf(at), note));
+  clearTimeout(deadline);
+  if (hasDeadline && startsHosts) sweep();
+  return ended;
 }
 
 /** Runs one job on hosts beside one local job, until the time is over. */
@@ -182,17 +226,10 @@ function writeTimes(): void {
   Deno.writeTextFileSync(new URL("times.json", import.meta.url), `${text}\n`);
 }
 
-function concludeGate(): void {
-  const latest = record.latest();
-  const jobs = releaseStages().flat();
-  const open = jobs.filter((job) => !hasPassed(job, latest.get(job.name)));
-  if (open.length > 0 || record.cleanCommit() !== commit) {
-    return console.log(
-      `\nThe gate has not passed with this source: ${open.length} of ${jobs.length} jobs remain.`,
-    );
-  }
-  writeGatePass(record, jobs.flatMap(({ name }) => latest.get(name) ?? []));
-  console.log(`\nThe whole gate has passed. Commit ${GATE_PASS_FILE}, and tag that commit.`);
+function concludeGate(gate: Gate): void {
+  const open = orRefuse(() => gate.openJobs());
+  console.log(`\n${open.length === 0 ? "The whole gate has passed." : gate.openText(open)}`);
+  if (ends.length > 0 || flags.candidate !== undefined) console.log(`Commit ${GATE_FILE}.`);
 }
 
 /**
@@ -236,8 +273,10 @@ function usageMistake(): string | undefined {
   if (flags.seed !== undefined && !long && !isSearch) {
     return "--seed needs --long or --search. The other runs have a fixed seed.";
   }
-  if (flags.hours !== undefined && !(long && Number(flags.hours) > 0)) {
-    return "--hours needs --long, and a number above 0.";
+  if (flags.candidate !== undefined && !release) return "--candidate needs --release.";
+  const limit = Number(flags.hours);
+  if (flags.hours !== undefined && !((long || release) && limit > 0 && limit <= 500)) {
+    return "--hours needs --long or --release, and a number of hours up to 500.";
   }
   if (flags.seed !== undefined && !/^[1-9]\d{0,9}$/.test(flags.seed)) {
     return "--seed needs a whole number above 0.";
@@ -250,12 +289,14 @@ function usageMistake(): string | undefined {
 
 function lanesOf(stage: number): Lanes {
   // Many jobs also wait, so there are more lanes than cores. Long jobs, and those of the gate's second stage, are heavier.
-  const wanted = stage === 0 && !long ? 2 * cores + 1 : cores + 1;
+  const wanted = stage !== 1 && !long ? 2 * cores + 1 : cores + 1;
   const fitting = Math.max(2, Math.min(wanted, Math.floor(Deno.systemMemoryInfo().total / JOB_BYTES)));
   const lanes = Number(flags.lanes ?? fitting);
   const hosts = startsHosts ? Math.ceil(lanes / 2) : 0;
-  const secondsLeft = (): number => Number(flags.hours ?? Infinity) * 3600 - performance.now() / 1000;
-  const mayBegin = ({ name }: Job): boolean => fits(results.get(name), secondsLeft());
+  // The gate does not begin a job that it would have to stop. Until the job has passed, times.json has its duration.
+  const mayBegin = (job: Job): boolean =>
+    fits(results.get(job.name), secondsLeft()) &&
+    (!release || results.get(job.name)?.passed === true || expectedSeconds(job) < secondsLeft());
   return { local: lanes - hosts, hosts, obstacle, mayBegin };
 }
 
@@ -289,16 +330,19 @@ function failInstall(error: unknown): void {
 /** Records a result, unless the source has changed since the run began. */
 function note({ job: { name, seed = FIXED_SEED }, failed, skipped, seconds, figures }: Ended): void {
   if (commit === undefined) return;
-  if (record.cleanCommit() !== commit) {
+  const current = record.cleanCommit();
+  if (current === undefined || record.changedFiles(commit, current)?.length !== 0) {
     return console.log(`${name} is not recorded, because the source has changed.`);
   }
-  record.add({
+  const passed = failed + skipped.length === 0;
+  const result = {
     name,
-    commit,
+    commit: testedCommit ?? commit,
     date: new Date().toISOString(),
-    passed: failed + skipped.length === 0,
-    seed,
+    passed,
     seconds,
     figures,
-  });
+  };
+  if (gate) gate.add(result);
+  else record.add({ ...result, seed });
 }

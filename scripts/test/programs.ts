@@ -36,7 +36,11 @@ export const programs: readonly Program[] = [
   { name: "systemd-analyze", debianPackage: "systemd", users: local("features/schedule/files") },
   { name: "zsh", debianPackage: "zsh", users: local("cli/completion_shells") },
   { name: "fish", debianPackage: "fish", users: local("cli/completion_shells") },
-  { name: "git", debianPackage: "git", users: ["test/local/scripts/record", "test/exe/compile"] },
+  {
+    name: "git",
+    debianPackage: "git",
+    users: ["test/local/scripts/gate", "test/local/scripts/record", "test/exe/compile"],
+  },
   { name: "npm", debianPackage: "npm", users: ["test/exe/start", "test/exe/compile", "test/exe/bare_host"] },
   { name: "dpkg-deb", debianPackage: "dpkg", users: ["test/exe/compile"] },
 ];

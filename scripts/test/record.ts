@@ -4,7 +4,6 @@
  *
  * @module
  */
-import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import type { Figures } from "../../test/figures.ts";
@@ -21,17 +20,18 @@ export interface Result {
   readonly figures: Figures;
 }
 
-export const GATE_PASS_FILE = "scripts/test/gate_pass.json";
+/** The results of the release gate, which are committed instead; see gate.ts. */
+export const GATE_FILE = "scripts/test/gate_results.json";
 
 /** All files but those that the tests write themselves. */
-const SOURCE = [".", ":!scripts/test/times.json", ":!test/sim/detections.json", `:!${GATE_PASS_FILE}`];
+const SOURCE = [".", ":!scripts/test/times.json", ":!test/sim/detections.json", `:!${GATE_FILE}*`];
 
 export class TestRecord {
   constructor(readonly root: string = fileURLToPath(new URL("../../", import.meta.url))) {}
 
   /** The path of the record, or undefined outside a git repository. */
   get path(): string | undefined {
-    const folder = this.#git("rev-parse", "--path-format=absolute", "--git-common-dir");
+    const folder = this.git("rev-parse", "--path-format=absolute", "--git-common-dir");
     return folder && `${folder}/quorate-tests.jsonl`;
   }
 
@@ -54,31 +54,29 @@ export class TestRecord {
 
   /** The short id of the commit that is checked out. Undefined outside a git repository. */
   head(): string | undefined {
-    return this.#git("rev-parse", "--short=8", "--verify", "HEAD");
+    return this.git("rev-parse", "--short=8", "--verify", "HEAD");
   }
 
   /** The short id of the current commit, or undefined if the source has uncommitted changes. */
   cleanCommit(): string | undefined {
-    const changes = this.#git("status", "--porcelain", "--untracked-files=normal", "--", ...SOURCE);
+    const changes = this.git("status", "--porcelain", "--untracked-files=normal", "--", ...SOURCE);
     return changes === "" ? this.head() : undefined;
   }
 
-  /** Identifies the contents of the source. Undefined if it has uncommitted changes. */
-  sourceDigest(): string | undefined {
-    if (this.cleanCommit() === undefined) return undefined;
-    const files = this.#git("ls-files", "-z", "--stage", "--", ...SOURCE);
-    return files && createHash("sha256").update(files).digest("hex");
+  /** The files of the source that differ between two commits. Undefined if a commit is unknown. */
+  changedFiles(from: string, to: string): readonly string[] | undefined {
+    const changed = this.git("diff", "-z", "--name-only", "--no-renames", from, to, "--", ...SOURCE);
+    return changed?.split("\0").filter((path) => path !== "");
   }
 
   /** Whether the result is a pass, and no file that the test depends on differs in this commit. */
   hasPassedAt(result: Result | undefined, commit: string, dependsOn: (path: string) => boolean): boolean {
     if (result?.passed !== true) return false;
-    const changed = this.#git("diff", "--name-only", "--no-renames", result.commit, commit, "--", ...SOURCE);
-    return changed !== undefined && !changed.split("\n").some((path) => path !== "" && dependsOn(path));
+    return this.changedFiles(result.commit, commit)?.some(dependsOn) === false;
   }
 
   /** Runs git, and returns its output. Returns undefined if git fails or is not installed. */
-  #git(...args: readonly string[]): string | undefined {
+  git(...args: readonly string[]): string | undefined {
     try {
       const { success, stdout } = new Deno.Command("git", { args: [...args], cwd: this.root }).outputSync();
       return success ? new TextDecoder().decode(stdout).trim() : undefined;

@@ -53,8 +53,9 @@ export async function runAll(
   const only = jobs.length === 1;
   const lane = async (queue: Job[]): Promise<void> => {
     for (let job = queue.shift(); job !== undefined && !stopped; job = queue.shift()) {
-      if (mayBegin?.(job) === false) continue;
-      const end = await runWhatCan(job, only, job.level === "hosts" ? await obstacle : undefined);
+      const hostObstacle = job.level === "hosts" ? await obstacle : undefined;
+      if (stopped || mayBegin?.(job) === false) continue;
+      const end = await runWhatCan(job, only, hostObstacle);
       if (stopped) console.log(`${job.name} was interrupted after ${end.seconds} s.`);
       if (stopped && !end.hasFailedEarly) return;
       ends.push(end);
@@ -185,7 +186,7 @@ function commandOf(job: Job, failed: readonly string[] = []): string {
 function denoCommandOf({ name, args, files, scope }: Job, failed: readonly string[]): string {
   if (files.length === 0) return `deno ${args.join(" ")}`;
   const isList = name.endsWith(ONLY_LONG) || name.endsWith(AS_ROOT);
-  const whole = isList ? files.join(" ") : name.replace(/^(default|release)\//, "");
+  const whole = isList ? files.join(" ") : name.replace(/^(default|release|final)\//, "");
   const paths = failed.length > 0 ? failed.join(" ") : whole;
   return scope === undefined ? `deno task test ${paths}` : `deno ${args.join(" ")} ${paths} -- ${scope}`;
 }

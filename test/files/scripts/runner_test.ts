@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import config from "../../../deno.json" with { type: "json" };
 import {
   AS_ROOT,
+  FINAL,
   groupNames,
   type Job,
   jobsOf,
@@ -114,7 +115,8 @@ Deno.test("the pages that the product imports count as source", () => {
 });
 
 Deno.test("the gate has the default run and the long jobs that it names", () => {
-  const [first = [], second] = releaseStages();
+  const [first = [], second, last = []] = releaseStages();
+  assert.deepEqual(last.map((job) => ({ ...job, name: job.name.replace(FINAL, "") })), jobsOf([]));
   assert.ok(first.every(({ scope }) => scope === "--release"));
   assert.deepEqual(filesOf(second), gateInFull.toSorted());
 });

@@ -1,31 +1,14 @@
 /** Tests the record of long test runs in a real git repository, and the decisions that are based on it. */
 import assert from "node:assert/strict";
 import { jobsOf } from "../../../scripts/test/jobs.ts";
-import { type Result, resultText, TestRecord } from "../../../scripts/test/record.ts";
+import { type Result, resultText } from "../../../scripts/test/record.ts";
 import { fits, longestWaiting } from "../../../scripts/test/rotation.ts";
-import { hasGatePass, writeGatePass } from "../../../scripts/test/gate_pass.ts";
 import { withSeed } from "../../../scripts/test/seeds.ts";
+import { repository } from "./repository.ts";
 
 const result = (name: string, commit: string, day: number, passed = true): Result => (
   { name, commit, date: `2026-01-0${day}T00:00:00.000Z`, passed, seconds: 90, figures: { kills: 1600 } }
 );
-
-function repository() {
-  const root = Deno.makeTempDirSync();
-  const record = new TestRecord(root);
-  const sh = (script: string): void => {
-    const { success, stderr } = new Deno.Command("sh", { args: ["-ec", script], cwd: root }).outputSync();
-    assert.ok(success, new TextDecoder().decode(stderr));
-  };
-  const commit = (): string => {
-    sh(
-      "git add -A; git -c user.name=test -c user.email=test@localhost -c commit.gpgsign=false commit -qm test",
-    );
-    return record.cleanCommit() ?? assert.fail("the tree is clean");
-  };
-  sh(": >code.ts");
-  return { record, sh, commit, [Symbol.dispose]: () => Deno.removeSync(root, { recursive: true }) };
-}
 
 Deno.test("only a commit without changes to the source can be recorded", () => {
   using repo = repository();
@@ -88,20 +71,4 @@ Deno.test("the rotation takes failed jobs, new ones, and then the oldest pass, a
 Deno.test("a job's range of seeds begins at the seed of the run", () => {
   const [job = assert.fail()] = jobsOf(["seeds/faults/etcd"], true);
   assert.deepEqual(withSeed(job, 20_001).args.slice(2, 4), ["20001", "30000"]);
-});
-
-Deno.test("the gate's pass holds in a shallow clone, until any file changes", () => {
-  using repo = repository();
-  const { record, sh } = repo;
-  sh("git init -q; mkdir -p scripts/test");
-  const first = repo.commit();
-  assert.equal(hasGatePass(record), false);
-  writeGatePass(record, [result("a", first, 1)]);
-  repo.commit();
-  sh('git clone -q --depth 1 "file://$PWD" .git/clone');
-  assert.equal(hasGatePass(new TestRecord(`${record.root}/.git/clone`)), true);
-  sh("echo 1 >code.ts");
-  assert.equal(hasGatePass(record), false, "uncommitted");
-  repo.commit();
-  assert.equal(hasGatePass(record), false, "committed");
 });

@@ -3,13 +3,16 @@
  *
  * @module
  */
+import { FULL_BYTES } from "../../model/advice/precondition.ts";
 import { bytes } from "../../report/format.ts";
 import type { Fact } from "./fact.ts";
 import { type Gathered, linesOf } from "./gather.ts";
 
-const FULL_BYTES = 16 * 1024 ** 2;
 const LOW_SHARE = 0.05;
 const FEWEST_INODES = 8;
+/** A large write fails before the disk counts as full, and the service may then delete the partial file. */
+const LACKS_SPACE =
+  /no space|ENOSPC|(insufficient|not enough) (free |disk |storage )?space|levels of available (storage )?space/i;
 /** The mount options that can stop a service, or slow it down. */
 const HARMFUL_OPTION = /^(ro|noexec|emergency_ro|shutdown|sync)$/;
 
@@ -71,11 +74,12 @@ function spaceFact(path: string, usage: Usage): Fact {
     value,
     shown,
     ...isAbnormal && { isAbnormal },
+    ...value === "low" && { abnormalIf: LACKS_SPACE },
   };
 }
 
 function spaceState({ totalBytes, freeBytes, lacksInodes }: Usage): string {
   if (lacksInodes) return "out of inodes";
-  if (freeBytes / totalBytes >= LOW_SHARE) return "sufficient";
-  return freeBytes < FULL_BYTES ? "used up" : "low";
+  if (freeBytes < FULL_BYTES) return "used up";
+  return freeBytes / totalBytes < LOW_SHARE ? "low" : "sufficient";
 }

@@ -2,7 +2,6 @@
 # once, in its own network, with an empty folder in place of the data, and with everything else read-only. The caller sets `node`,
 # `unit`, `dir` (the data directory), `called` (the service's name in messages) and `file` (the environment file that Quorate
 # writes), and then calls quorate_trial, _can_try, _trial_files, _trial_unit, _trial_start, and _trial_well or _trial_tells.
-# Custom plugins call and override these functions, and use the `trial_*` variables, so neither may be renamed.
 
 # Sets trial_shown, what systemd knows of the unit. A question costs it a hundredth of a second, so all is asked at once.
 # Reads: unit (from the caller).

@@ -3,7 +3,6 @@
  *
  * @module
  */
-import type { WayBack } from "../model/problems/audit.ts";
 import { PROCEDURES } from "../model/advice/advice_steps.ts";
 import type { Way } from "../model/advice/way.ts";
 import { quote } from "../playbook/dsl/render.ts";
@@ -26,7 +25,7 @@ const commandLine = (words: readonly string[], { args = [] }: Invocation): strin
   ["quorate", ...words, ...args].map(quote).join(" ");
 
 /** The config options that a repair sets, as `--option` flags for a search, so that no editor is needed. */
-const optionFlags = ({ remedies }: Way): string =>
+const optionFlags = ({ remedies }: Pick<Way, "remedies">): string =>
   remedies.flatMap((remedy) =>
     remedy.do === "set" && remedy.key.startsWith("options.") && typeof remedy.value !== "object"
       ? ` --option ${quote(`${remedy.key.slice("options.".length)}=${remedy.value}`)}`
@@ -37,7 +36,11 @@ const optionFlags = ({ remedies }: Way): string =>
  * The commands for one repair option. They are not joined with `&&`, because `init` exits with 2 to 4 if the cluster
  * needs a repair.
  */
-function commandsOf(service: string, way: Way, invocation: Invocation): readonly string[] {
+export function commandsOf(
+  service: string,
+  way: Pick<Way, "command" | "remedies" | "widensSearch">,
+  invocation: Invocation,
+): readonly string[] {
   if (way.widensSearch) return invocation.widerSearch ?? [];
   const search = invocation.search && invocation.search + optionFlags(way);
   if (search && way.command?.[0] === "audit") return [`quorate audit ${search}`];
@@ -61,16 +64,6 @@ export function withSearch(advice: string, { search, explained }: Invocation): s
     .replaceAll("`quorate status` shows", () => `\`quorate audit ${search}\` shows`)
     .replace(/(?<=with |run )(?=`quorate (maintain|restart) )/, () => `\`quorate init ${search}\`, then `);
 }
-
-/** A repair option as `audit -o json` prints it. */
-export const wayBack = (service: string, way: Way, invocation: Invocation): WayBack => ({
-  rung: way.rung,
-  text: withSearch(way.text, invocation),
-  ...way.loses !== null && { loses: way.loses },
-  preconditions: way.preconditions,
-  commands: commandsOf(service, way, invocation),
-  ...way.isLastResort && { isLastResort: true },
-});
 
 /** What the operator does by hand, if anything, and the commands that follow. */
 export function actionOf(

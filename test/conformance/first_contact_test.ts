@@ -7,6 +7,8 @@ import assert from "node:assert/strict";
 import { until } from "../hosts/mod.ts";
 import { exists } from "../hosts/place.ts";
 import type { Outage } from "../../src/model/problems/audit.ts";
+import type { AssessmentJson } from "../../src/report/assessment_json.ts";
+import { commandsOf } from "../../src/report/next_action.ts";
 import { Manager } from "../explore/manager.ts";
 import { programAt } from "../explore/program.ts";
 import { scenarioOf, simplest } from "../explore/scenario.ts";
@@ -39,16 +41,17 @@ for (const [name, service] of Object.entries(services)) {
       assert.ok(audit.out.trimEnd().split("\n").length <= 30, "it fits a screen");
       assert.equal(await lab.must("n1", "ls /var/lib/quorate 2>/dev/null || :"), "");
       assert.ok(!exists(manager.config));
-      const { copies, ways }: Outage =
+      const { outage: { copies }, assessment: { ways } }: { outage: Outage; assessment: AssessmentJson } =
         JSON.parse((await manager.run("audit", "--from", "n1", "-o", "json")).out)
-          .services[0].outage;
+          .services[0];
       if (fault === "majority lost") {
         assert.deepEqual(copies.map(({ state }) => state).sort(), ["newest", "none", "unknown"]);
       }
       assert.equal(ways[0]?.rung, "start", "the way without a loss comes first");
       // If n3 is gone for good, the operator cannot meet the precondition of the first way out, and takes the
       // second.
-      const { commands = [] } = ways[fault === "all stopped" ? 0 : 1] ?? {};
+      const way = ways[fault === "all stopped" ? 0 : 1] ?? assert.fail("too few ways");
+      const commands = commandsOf(cluster.name, way, { search: "--from n1" });
       assert.equal(commands.length, 2);
       const shown = fault === "all stopped" ? audit : await manager.run("audit", "--from", "n1", "-v");
       for (const command of commands) {

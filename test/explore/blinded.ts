@@ -8,6 +8,7 @@
 import { provide } from "../hosts/setup.ts";
 import type { StatusDocument } from "../../src/features/status/json_and_exit_code.ts";
 import type { Audit } from "../../src/model/problems/audit.ts";
+import type { AssessmentJson } from "../../src/report/assessment_json.ts";
 import { quorate } from "../../src/model/advice/remedy.ts";
 import { falsehoodsIn, isHealthy, serves, type Statements, type Truth } from "../sim/blind/judge.ts";
 import { surveyed } from "./checks.ts";
@@ -17,6 +18,8 @@ import { nameOf, roleOf } from "./scenario.ts";
 import type { Stage } from "./stage.ts";
 import type { Choice } from "./types.ts";
 import { tools, viewFaults } from "./view_faults.ts";
+
+type AuditDocument = Omit<Audit, "assessment"> & { readonly assessment: AssessmentJson };
 
 /** Longer than `policy.restartAfter` and `policy.replaceAfter` of a scenario. */
 const OVERDUE_S = 7;
@@ -72,15 +75,15 @@ async function operate(stage: Stage, truth: Truth): Promise<ReadonlyMap<string, 
   const said = new Map<string, Statements>();
   const status = await documentOf<StatusDocument["services"][number]>(stage, "status");
   said.set("status", { quorum: status.quorum });
-  const { state, quorum, outage } = await documentOf<Audit>(stage, "audit");
+  const { state, quorum, outage, assessment } = await documentOf<AuditDocument>(stage, "audit");
   said.set("audit", {
     quorum: state,
     ...state === "held" && { tolerates: quorum.margin },
-    ways: (outage?.ways ?? []).map(({ rung, text, loses = null, commands }) => ({
+    ways: (outage ? assessment.ways : []).map(({ rung, text, loses, command }) => ({
       rung,
       text,
       loses,
-      remedies: commands.map((line) => quorate(...line.split(" ").slice(1))),
+      remedies: command ? [quorate(...command)] : [],
     })),
   });
   stage.notes.add(`blinded, status reports the quorum as ${status.quorum}, and audit as ${state}`);

@@ -17,7 +17,7 @@ import type { Refusal } from "../../model/problems/refusal.ts";
 import { ownerProblems } from "../../observe/other_owner.ts";
 import { voters } from "../../model/facts/observation.ts";
 import { stateText } from "../../report/format.ts";
-import { type Invocation, wayBack } from "../../report/next_action.ts";
+import { commandsOf, type Invocation } from "../../report/next_action.ts";
 import { managerLoss, totalLoss } from "./disasters.ts";
 import { patchDay, powerLoss } from "./host_restarts.ts";
 import { certificateExpiry, databaseFull } from "./limits.ts";
@@ -86,13 +86,13 @@ export function withPresentState(
   invocation: Invocation,
 ): Audit {
   const { assessment } = audit;
-  const ways = assessment.ways.map((way) => wayBack(audit.name, way, invocation));
+  const [way] = assessment.ways;
   const problems = assessment.problems.map(({ evidence }) => evidence);
   return {
     ...audit,
     ...diagnoses.length > 0 && { diagnoses },
-    ...problems.length > 0 && ways[0] && { next: ways[0].commands[0] },
-    ...copies && { outage: { problems, diagnoses, copies, ways } },
+    ...problems.length > 0 && way && { next: commandsOf(audit.name, way, invocation)[0] },
+    ...copies && { outage: { problems, diagnoses, copies } },
   };
 }
 

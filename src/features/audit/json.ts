@@ -2,8 +2,7 @@
  * The shape of `audit -o json`, in which the advice of a finding is called `fix`.
  *
  * The outcomes are `handled` (printed as "automatic"), `alertOnly`, `unprotected`, `dangerous`, `unknown` and
- * `notApplicable`. An `outage` has its `problems`, `diagnoses`, `copies` and `ways`, of which the first is the
- * safest.
+ * `notApplicable`. An `outage` has its `problems`, `diagnoses` and `copies`.
  *
  * @module
  */

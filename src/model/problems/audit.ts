@@ -8,7 +8,6 @@ import type { Diagnosis } from "./diagnosis.ts";
 import type { Observation } from "../facts/observation.ts";
 import type { Problem } from "./problem.ts";
 import type { Quorum } from "../quorum/quorum.ts";
-import type { Way } from "../advice/way.ts";
 
 /** The failures that an audit considers, in the order of its rows. */
 export const auditEvents = [
@@ -74,25 +73,11 @@ export interface DataCopy {
   readonly text: string;
 }
 
-export interface WayBack extends Pick<Way, "rung" | "text" | "preconditions"> {
-  /**
-   * The acknowledged writes that this way out of the outage may lose, or "unknown". Omitted if it is proven to lose
-   * none.
-   */
-  readonly loses?: string;
-  /** What to run on the management node, in this order, once the preconditions are met. */
-  readonly commands: readonly string[];
-  /** A cheaper way is expected to work, so only `--verbose` shows this one. */
-  readonly isLastResort?: true;
-}
-
 /** A service that is down now. */
 export interface Outage {
   readonly problems: readonly string[];
   readonly diagnoses: readonly Diagnosis[];
   readonly copies: readonly DataCopy[];
-  /** The ways out of the outage, the safest first. */
-  readonly ways: readonly WayBack[];
 }
 
 export interface Audit {

@@ -13,9 +13,10 @@ import {
   type ScreenInput,
   type ScreenOptions,
 } from "../../../src/report/first_screen.ts";
+import { assessmentJson } from "../../../src/report/assessment_json.ts";
 import { firstScreenHtml } from "../../../src/report/first_screen_html.ts";
 import { ink } from "../../../src/report/lines.ts";
-import { wayBack } from "../../../src/report/next_action.ts";
+import { commandsOf } from "../../../src/report/next_action.ts";
 import { endingInScreen } from "../../../src/report/refused_run.ts";
 import { plain } from "../../../src/report/run_log_lines.ts";
 import { sentence } from "../../../src/report/sentence.ts";
@@ -43,7 +44,7 @@ function outage(nodes: Readonly<Record<string, Partial<NodeFacts>>>, areMembersG
     assessment,
     problems: assessment.problems.map(({ evidence }) => evidence),
     copies: copiesOf(run, seen, surveyed),
-    ways: assessment.ways.map((way) => wayBack("kv", way, NO_CONFIG)),
+    ways: assessmentJson(assessment, NO_CONFIG).ways,
   };
 }
 
@@ -101,12 +102,7 @@ Deno.test("an option that the recovery needs is added to the advised init comman
     { do: "quorate", args: ["recover", "kv", "--dry-run"] },
   ] as const;
   assert.deepEqual(
-    wayBack(
-      "kv",
-      { rung: "recover", loses: null, text: "", preconditions: [], remedies, command: ["recover", "kv"] },
-      NO_CONFIG,
-    )
-      .commands,
+    commandsOf("kv", { remedies, command: ["recover", "kv"] }, NO_CONFIG),
     [
       `${INIT} --option unofficialRecovery=true`,
       "quorate recover kv",

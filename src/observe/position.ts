@@ -22,13 +22,16 @@ export interface PositionReading {
 
 /**
  * Reads the cluster's committed position. Undefined if it is unknown. `isFresh` tells whether a node's check began
- * after the last position was recorded.
+ * after the last position was recorded. `isContested`: the serving members may not be this service's cluster.
  */
 export function readPosition(
   seen: Observation,
   isFresh: (node: string) => boolean,
+  isContested = seen.conflicts.length > 0,
 ): PositionReading | undefined {
-  const sources = voterNodes(seen).filter((facts) => isFresh(facts.node) && speaksForCluster(facts, seen));
+  const sources = voterNodes(seen).filter((facts) =>
+    isFresh(facts.node) && speaksForCluster(facts, seen, isContested)
+  );
   const ascending = sources.flatMap(({ view }) => Object.entries(view?.committed ?? {}))
     .filter(([, value]) => isCounter(value));
   if (ascending.length === 0) return undefined;
@@ -45,10 +48,10 @@ export function readPosition(
 const voterNodes = (seen: Observation): readonly NodeFacts[] =>
   voters(seen).filter(({ diverged }) => !diverged).flatMap(({ node = "" }) => seen.nodes[node] ?? []);
 
-function speaksForCluster({ view }: NodeFacts, seen: Observation): boolean {
+function speaksForCluster({ view }: NodeFacts, seen: Observation, isContested: boolean): boolean {
   if (view?.linearizable !== "yes" || view.identity?.clusterId !== seen.clusterId) return false;
   // A member that has started alone on an empty disk may have the cluster's id. The other members still have the data (S3).
-  const mayBeStray = view.members?.length === 1 && seen.conflicts.length > 0;
+  const mayBeStray = view.members?.length === 1 && isContested;
   return !mayBeStray;
 }
 

@@ -4,14 +4,16 @@ import type { HostNode } from "../../src/model/facts/node.ts";
 import type { Policy } from "../../src/model/facts/observation.ts";
 import type { Request } from "../../src/model/runs/request.ts";
 import { switchOff } from "../../src/sim/faults/random_faults.ts";
+import { erase } from "../../src/sim/host.ts";
 import { SimulatedManager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
+import type { SimulatedService } from "../../src/sim/scenario.ts";
 import { World } from "../../src/sim/world.ts";
 import { applyIn, finished, newRun, switchOn } from "./runs.ts";
-import { etcdOnFive } from "./subject.ts";
+import { etcdOnFive, subjects } from "./subject.ts";
 
 class Scene {
-  readonly #subject = etcdOnFive();
+  readonly #subject: SimulatedService;
   readonly #nodes: readonly HostNode[];
   readonly first = new SimulatedManager("first");
   readonly second = new SimulatedManager("second");
@@ -19,8 +21,8 @@ class Scene {
   /** Set for a plugin that searches its logs. */
   logs: "time out" | "lack the position" | undefined;
 
-  constructor(readonly policy: Partial<Policy>, size = 3) {
-    const { target, model, service } = this.#subject;
+  constructor(readonly policy: Partial<Policy>, size = 3, subject = etcdOnFive()) {
+    const { target, model, service } = this.#subject = subject;
     this.#nodes = target.nodes.slice(0, size);
     this.world = new World(new Random(5), target.nodes, model, "3.5.30", service.dataDir);
     this.world.cluster.form(this.#nodes);
@@ -132,6 +134,32 @@ Deno.test("accept-rollback writes no mark for a read-only service, and counts fo
   assert.deepEqual(await scene.applyBoth(), ["S32", "S32"]);
   assert.equal(await scene.accept(scene.first), "ok");
   assert.deepEqual(await scene.applyBoth(), ["ok", "S32"]);
+});
+
+Deno.test("apply reports the rollback of a cluster of one member that has no latch", async () => {
+  const scene = new Scene({ readOnly: "another tool owns it" }, 1);
+  await scene.apply(scene.first);
+  const rollBack = scene.takeImage();
+  scene.write(20);
+  assert.equal(await scene.apply(scene.first), "ok");
+  rollBack();
+  assert.equal(await scene.apply(scene.first), "S32");
+});
+
+Deno.test("an empty cluster with the former ids is no rollback while the other members cannot be reached", async () => {
+  const scene = new Scene({ readOnly: "another tool owns it" }, 3, subjects.pods());
+  const { world, first } = scene;
+  await scene.apply(first);
+  scene.write(20);
+  assert.equal(await scene.apply(first), "ok");
+  const n1 = world.host("n1");
+  for (const name of ["n1", "n2", "n3"]) switchOff(world, world.host(name));
+  const { disk } = n1.own;
+  erase(n1.own);
+  switchOn(world, "n1");
+  assert.equal(await scene.apply(first), "S1");
+  assert.deepEqual([n1.own.disk?.pristine, n1.own.disk?.clusterId], [true, disk?.clusterId]);
+  assert.equal(first.memory.committed?.rollback, undefined);
 });
 
 Deno.test("accept-rollback works while a host is down", async () => {

@@ -17,6 +17,7 @@ import {
   rollbackOfCounters,
   withClusterId,
 } from "../../observe/position.ts";
+import { unrelatedCluster } from "../../rules/identity/s01_bootstrap.ts";
 import { LaterHistoryFinder } from "../probes/later_history_finder.ts";
 import { rollbackInLogs } from "../probes/log_search.ts";
 import type { View } from "./view.ts";
@@ -79,7 +80,13 @@ export class PositionTracker {
       : stored;
     if (record.rollback !== undefined) return withClusterId(record, clusterId);
 
-    const reading = readPosition(seen, (node) => this.view.checkBeganAt(node) >= this.#recordedAt);
+    // A stray member without a latch causes no conflict while the other members cannot be reached. S1 doubts it then.
+    const isContested = seen.conflicts.length > 0 || unrelatedCluster(target, seen).length > 0;
+    const reading = readPosition(
+      seen,
+      (node) => this.view.checkBeganAt(node) >= this.#recordedAt,
+      isContested,
+    );
     if (reading === undefined) return stored && record;
     const rollback = rollbackOfCluster(record, seen, wallMs) ??
       rollbackOfCounters(record, reading.highest, wallMs);

@@ -102,13 +102,15 @@ class StreamReader {
     const from = Math.max(0, this.#length - TAIL);
     this.#append(piece);
     const held = this.#bytes.subarray(0, this.#length);
-    const at = held.indexOf(`${this.#tag} end `, from);
-    const line = at < 0 ? -1 : held.indexOf("\n", at);
+    // Deno 2.9 searches a string over ten times as fast as a Buffer. In latin1, each byte is one character.
+    const text = held.toString("latin1", from);
+    const at = text.indexOf(`${this.#tag} end `);
+    const line = at < 0 ? -1 : text.indexOf("\n", at);
     if (line >= 0) {
-      const [, , code, uptime] = held.toString("latin1", at, line).split(" ");
+      const [, , code, uptime] = text.slice(at, line).split(" ");
       this.end = { code: Number(code), uptime: Number(uptime) };
-      this.#length = at;
-      this.tooLong ||= at > this.#limit; // the whole output may arrive in one chunk
+      this.#length = from + at;
+      this.tooLong ||= this.#length > this.#limit; // the whole output may arrive in one chunk
     } else if (this.#length > this.#limit) {
       this.tooLong = true;
       this.#bytes = Buffer.from(held.subarray(-TAIL));

@@ -25,7 +25,8 @@ const recordSchema = v.object({
   /** When the newest runs have started, oldest first. */
   startsMs: v.array(v.number()),
 });
-type Services = v.InferOutput<typeof recordSchema>["services"];
+type RunsRecord = v.InferOutput<typeof recordSchema>;
+type Services = RunsRecord["services"];
 
 const KEPT_STARTS = 32;
 /** A script that runs `apply` a few times in a row is over sooner than this. */
@@ -113,8 +114,17 @@ function orNone<T>(read: () => readonly T[]): readonly T[] {
   }
 }
 
+/** The last text of each record, parsed. A record lists all services, and a report reads it for each of them. */
+const parsed = new Map<string, { readonly text: string; readonly record: RunsRecord | undefined }>();
+
+function recordAt(path: string): RunsRecord | undefined {
+  const text = Deno.readTextFileSync(path);
+  if (parsed.get(path)?.text !== text) parsed.set(path, { text, record: parseRecord(recordSchema, text) });
+  return parsed.get(path)?.record;
+}
+
 function scheduleIn(path: string, nowMs: number): readonly ObservedSchedule[] {
-  const { services = [], startsMs = [] } = parseRecord(recordSchema, Deno.readTextFileSync(path)) ?? {};
+  const { services = [], startsMs = [] } = recordAt(path) ?? {};
   const rhythm = rhythmOf(startsMs);
   if (rhythm === undefined) return [];
   const { everyMs, seenMs } = rhythm;

@@ -9,8 +9,8 @@
  *   `--timelines` prints where the time of each repair goes, and that of `ansible` and `recover`.
  * - `--size` also sets the megabytes for `recover`. `--hosts` and `--kind` set the size and the
  *   faults for `scale`.
- * - `--part` selects parts of `commands`: any of `config,journal,hosts,database`. `--hosts` and `--size` set its large
- *   inputs, and `QUORATE` names another executable.
+ * - `--part` selects parts of `commands`: any of `config,journal,hosts,services,logs,database`. `--hosts` and
+ *   `--size` set the large inputs of `hosts` and `database`, and `QUORATE` names another executable.
  *
  * @module
  */

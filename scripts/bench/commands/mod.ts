@@ -1,5 +1,5 @@
 /**
- * The time and the peak memory of the executable's commands, each on a small and on a large input. Each figure is from one run.
+ * The time and the peak memory of the executable's commands, each on a small and on a large input.
  * The CPU time and the memory are those of the management node. The test hosts share its cores, so they lengthen the elapsed time.
  *
  * @module
@@ -9,25 +9,30 @@ import { provide } from "../../../test/hosts/setup.ts";
 import { markdown, type Row } from "../rows.ts";
 import { configs } from "./configs.ts";
 import { databases } from "./databases.ts";
-import { fleets } from "./fleets.ts";
+import { manyHosts } from "./hosts.ts";
 import { journals } from "./journals.ts";
 import { executable, type Series } from "./series.ts";
+import { manyServices } from "./services.ts";
+import { transactionLogs } from "./transaction_logs.ts";
 
 interface CommandsOptions {
   /** A comma-separated list. By default, all parts run. */
   readonly parts?: string | undefined;
+  readonly rounds?: number | undefined;
   readonly hosts?: number | undefined;
   readonly megabytes?: number | undefined;
 }
 
-/** `dir` is a temporary folder. Only `hosts` and `database` start test hosts. */
-type Part = (dir: string, options: CommandsOptions) => Promise<readonly Series[]>;
+/** `dir` is a temporary folder. All parts but `config` and `journal` start test hosts. */
+type Part = (dir: string, rounds: number, options: CommandsOptions) => Promise<readonly Series[]>;
 
 const PARTS: Readonly<Record<string, Part>> = {
   config: configs,
   journal: journals,
-  hosts: (_, { hosts = 300 }) => fleets(hosts),
-  database: (_, { megabytes = 350 }) => databases(megabytes),
+  hosts: (_, rounds, { hosts = 100 }) => manyHosts(hosts, rounds),
+  services: (_, rounds) => manyServices(rounds),
+  logs: (_, rounds) => transactionLogs(rounds),
+  database: (_, rounds, { megabytes = 350 }) => databases(megabytes, rounds),
 };
 
 export async function commands(options: CommandsOptions): Promise<readonly Row[]> {
@@ -43,11 +48,11 @@ export async function commands(options: CommandsOptions): Promise<readonly Row[]
   for (const [name, part] of Object.entries(PARTS).filter(([name]) => names.includes(name))) {
     const dir = await Deno.makeTempDir({ prefix: "quorate-bench-" });
     cleanUp.defer(() => Deno.remove(dir, { recursive: true }));
-    tables.push(tableOf(name, await part(dir, options)));
+    tables.push(tableOf(name, await part(dir, options.rounds ?? 3, options)));
   }
-  console.log(
-    ["\nEach cell has the elapsed time, the CPU time and the peak memory.", ...tables].join("\n\n"),
-  );
+  const legend =
+    "Each cell has the median and range of the elapsed time and of the CPU time, and the peak memory.";
+  console.log(["", legend, ...tables].join("\n\n"));
   return [];
 }
 

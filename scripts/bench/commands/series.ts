@@ -6,7 +6,7 @@
 import { quorateCommand } from "../../../test/hosts/executable.ts";
 import type { Lab } from "../../../test/hosts/mod.ts";
 import { run } from "../../../test/hosts/process.ts";
-import { seconds } from "../rows.ts";
+import { median, seconds } from "../rows.ts";
 
 const LIMIT_MS = 600_000;
 /** GNU time appends this line to the standard error: elapsed, user and system seconds, and the peak memory in kB. */
@@ -20,6 +20,14 @@ interface Input {
   readonly state: string;
   /** The commands run on its management side. */
   readonly lab?: Lab;
+  /** The command line before a command's arguments. @default the executable */
+  readonly program?: readonly string[];
+}
+
+interface Cost {
+  readonly elapsedMs: number;
+  readonly cpuMs: number;
+  readonly peakMb: number;
 }
 
 interface Expectation {
@@ -27,6 +35,10 @@ interface Expectation {
   readonly title?: string;
   /** @default 0 */
   readonly code?: number;
+  /** @default those of the series */
+  readonly rounds?: number;
+  /** Runs before each round, and is not measured. */
+  readonly prepare?: () => Promise<unknown>;
 }
 
 /** The executable that `QUORATE` names, or else the one that is built from this tree. */
@@ -39,30 +51,57 @@ export class Series {
   /** The table's cell for each command. */
   readonly cells = new Map<string, string>();
 
-  constructor(readonly input: Input) {}
+  constructor(readonly input: Input, readonly rounds: number) {}
 
-  /** Runs a command, which is split at its spaces. A wrong exit code fails the benchmark, but the other commands still run. */
-  async measure(command: string, { title = command, code = 0 }: Expectation = {}): Promise<void> {
-    const { config, state, lab } = this.input;
-    const quorate = executable(...command.split(" "));
-    const timed = ["time", "-f", COST_FORMAT, ...quorate];
+  /**
+   * Runs a command once in each round. It is split at its spaces. A wrong exit code fails the benchmark, but the other commands still
+   * run.
+   */
+  async measure(command: string, expectation: Expectation = {}): Promise<void> {
+    const { title = command, code = 0, rounds = this.rounds, prepare } = expectation;
+    const costs: Cost[] = [];
+    while (costs.length < rounds) {
+      await prepare?.();
+      const ran = await this.#run(command);
+      if (ran.code !== code) {
+        this.#note(title, `FAILED with exit code ${ran.code}`);
+        console.log(ran.stderr.slice(-2_000));
+        Deno.exitCode = 1;
+        return;
+      }
+      costs.push(costOf(ran.stderr));
+    }
+    this.#note(title, cellOf(costs));
+  }
+
+  #run(command: string): ReturnType<typeof run> {
+    const { config, state, lab, program = executable() } = this.input;
+    const timed = ["time", "-f", COST_FORMAT, ...program, ...command.split(" ")];
     const argv = ["sh", "-c", 'exec "$@" >/dev/null', "sh", ...timed];
-    // `--from` refuses the flag `-c`, and logs in with the ssh_config in the lab's folder.
-    const env = { QUORATE_CONFIG: config, QUORATE_STATE: state, ...lab && { HOME: lab.dir } };
-    const options = { timeoutMs: LIMIT_MS, env };
-    const ran = await (lab === undefined ? run(argv, options) : lab.exec(argv, options));
-    const [elapsed = NaN, user = NaN, system = NaN, peakKb = NaN] =
-      COST_LINE.exec(ran.stderr)?.slice(1).map(Number) ?? [];
-    const cost = [
-      seconds(1000 * elapsed),
-      seconds(1000 * (user + system)),
-      `${Math.round(peakKb / 1024)} MB`,
-    ];
-    const cell = ran.code === code ? cost.join(", ") : `FAILED with exit code ${ran.code}`;
+    const options = { timeoutMs: LIMIT_MS, env: { QUORATE_CONFIG: config, QUORATE_STATE: state } };
+    return lab === undefined ? run(argv, options) : lab.exec(argv, options);
+  }
+
+  #note(title: string, cell: string): void {
     this.cells.set(title, cell);
     console.log(`${this.input.title}: ${title}: ${cell}`);
-    if (ran.code === code) return;
-    console.log(ran.stderr.slice(-2_000));
-    Deno.exitCode = 1;
   }
+}
+
+function costOf(stderr: string): Cost {
+  const [elapsed = NaN, user = NaN, system = NaN, peakKb = NaN] =
+    COST_LINE.exec(stderr)?.slice(1).map(Number) ?? [];
+  return { elapsedMs: 1000 * elapsed, cpuMs: 1000 * (user + system), peakMb: peakKb / 1024 };
+}
+
+function cellOf(costs: readonly Cost[]): string {
+  const times = (ms: readonly number[]): string => {
+    const range = [Math.min(...ms), Math.max(...ms)].map((end) => seconds(end).replace(" s", ""));
+    return `${seconds(median(ms))} (${range.join("–")})`;
+  };
+  return [
+    times(costs.map(({ elapsedMs }) => elapsedMs)),
+    `CPU ${times(costs.map(({ cpuMs }) => cpuMs))}`,
+    `${Math.round(Math.max(...costs.map(({ peakMb }) => peakMb)))} MB`,
+  ].join(", ");
 }

@@ -37,8 +37,6 @@ interface Expectation {
   readonly code?: number;
   /** @default those of the series */
   readonly rounds?: number;
-  /** Runs before each round, and is not measured. */
-  readonly prepare?: () => Promise<unknown>;
 }
 
 /** The executable that `QUORATE` names, or else the one that is built from this tree. */
@@ -58,10 +56,9 @@ export class Series {
    * run.
    */
   async measure(command: string, expectation: Expectation = {}): Promise<void> {
-    const { title = command, code = 0, rounds = this.rounds, prepare } = expectation;
+    const { title = command, code = 0, rounds = this.rounds } = expectation;
     const costs: Cost[] = [];
     while (costs.length < rounds) {
-      await prepare?.();
       const ran = await this.#run(command);
       if (ran.code !== code) {
         this.#note(title, `FAILED with exit code ${ran.code}`);

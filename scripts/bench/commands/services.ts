@@ -15,7 +15,7 @@ import { executable, Series } from "./series.ts";
 const MANY = 200;
 
 export async function manyServices(rounds: number): Promise<readonly Series[]> {
-  await using lab = await labUp({ name: "bench-services", hosts: THREE, domain: `${ORIGINAL}.test` });
+  await using lab = await labUp({ name: "bench-copies", hosts: THREE, domain: `${ORIGINAL}.test` });
   const inputs = [
     { title: "1 service", config: oneConfig(lab, 1) },
     { title: `${MANY} services`, config: oneConfig(lab, MANY) },

@@ -2,8 +2,8 @@
  * Recognizes a voter that is out of the member list only because its repair is unfinished. It is still in force, so a
  * waiting edit that removes it does not end that repair.
  *
- * A removal for good deletes the node's latch, and rewrites those of the voters. A repair does neither before the node
- * has joined again. If the repair takes several changes, the manager records it, because those may delete the latch.
+ * A removal for good deletes the node's latch, and rewrites those of the voters. A repair keeps the voters' latches, but
+ * deletes the node's before it joins under a new id. From then on only the manager's record shows the repair.
  *
  * @module
  */

@@ -53,14 +53,12 @@ function isCure({ story: { hold, edits }, twin, edited }: Twins): boolean {
 }
 
 /**
- * A known limit: the repair of a reinstalled host removes its member first. If that run is killed and its state
- * directory is lost, only the config can show that the member should return.
+ * A known limit: a repair may remove its member first. A reinstalled host has no latch, and a wiped one loses it right
+ * before it joins under a new id. If that run is killed and its state directory is lost, the nodes look as after a
+ * removal for good, and only the config can show that the member should return.
  */
-const isForgotten = ({ story: { edits, faults }, edited }: Twins): boolean =>
-  leaving(edits).some((node) =>
-    edited.forgotten.has(node) &&
-    faults.some((fault) => fault.node === node && fault.is.startsWith("reinstalled"))
-  );
+const isForgotten = ({ story, edited }: Twins): boolean =>
+  leaving(story.edits).some((node) => edited.forgotten.has(node));
 
 /** The twin's end state, in which the nodes that the edit moves, and the spare, are as after that part of the edit alone. */
 async function withEditedMembers({ story, twin }: Twins): Promise<EndState> {

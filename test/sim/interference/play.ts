@@ -77,7 +77,7 @@ export class Play {
   readonly changes: string[] = [];
   /** The members that a run has found stopped or unreachable, before its state directory saw them healthy with the edit. */
   readonly neverSeenHealthy = new Map<string, "stopped" | "unreachable">();
-  /** The members that a killed run has left without their vote, when the next run began with a new state directory. */
+  /** The members that a killed run has left without vote and latch, when the next run began with a new state directory. */
   readonly forgotten = new Set<string>();
   #stepsUntilKill = Infinity;
   #wasKilled = false;
@@ -202,7 +202,8 @@ export class Play {
     this.#seenHealthy = new Set();
     const members = this.endState();
     for (const name of this.#wasKilled ? this.story.members : []) {
-      if (!members[name]?.member?.endsWith("voter")) this.forgotten.add(name);
+      const hasVote = members[name]?.member?.endsWith("voter");
+      if (!hasVote && !this.world.host(name).marks.has("latch")) this.forgotten.add(name);
     }
   }
 

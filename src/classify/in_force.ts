@@ -48,6 +48,17 @@ export function settingsWait(situation: Situation): boolean {
     restarts.every((restart) => holdOn(situation, restart) !== undefined || mayBeVetoed(situation, restart));
 }
 
+/** Whether the join of this new member is an edit that has to wait. The successor of a failed voter is a repair. */
+export function joinWaits(situation: Situation, node: HostNode): boolean {
+  const { seen, target } = situation;
+  const join = { case: "add", node } as const;
+  const maySucceedFailed = voters(seen).some((one) =>
+    one.health !== "healthy" && !isAmong(target.desired, one.node)
+  );
+  return !maySucceedFailed && isPlannedWork(situation, join) &&
+    (holdOn(situation, join) !== undefined || mayBeVetoed(situation, join));
+}
+
 /**
  * The situation without the edit of `members:`, if that edit waits while a member in force needs a repair. Otherwise
  * undefined.

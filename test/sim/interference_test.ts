@@ -1,9 +1,10 @@
 /** An edit that is held back changes nothing about the repairs that happen meanwhile. */
 import assert from "node:assert/strict";
 import { furtherTest } from "../lab/scope.ts";
+import { Play } from "./interference/play.ts";
 import { judge, reportOf } from "./interference/property.ts";
 import { type KindName, kinds } from "./interference/services.ts";
-import { storyOf } from "./interference/story.ts";
+import { type Hold, type Story, storyOf } from "./interference/story.ts";
 import type { Mutant } from "./mutants.ts";
 import { Copy, edited } from "./plant.ts";
 import { upTo } from "./seeds.ts";
@@ -29,6 +30,61 @@ Deno.test("a replaced member that the waiting edit takes out does not serve as a
   assert.ok(judged.twin.changes.includes("replace n2→n4"), reportOf(judged));
   assert.equal(judged.edited.endState()["n4"], undefined);
   assert.match(judged.edited.world.trace.join("\n"), /refused: S3 .* on n2: .*no spare is left/);
+});
+
+const growth = {
+  kind: "etcd",
+  seed: 1,
+  members: ["n1", "n2", "n3"],
+  spare: "n6",
+  isBuiltByHand: false,
+  inConfig: [],
+  inFiles: [],
+  namesVersion: false,
+  edits: [{ do: "add", nodes: ["n4"] }],
+  state: "kept",
+  isEditSeen: true,
+} as const satisfies Partial<Story>;
+
+// n5 is not used. While it is away, enough runs pass for a spare to become due.
+const heldJoins: readonly (readonly [Hold, away: string])[] = [
+  [{ by: "notNow" }, "n5"],
+  [{ by: "notNow" }, "n4"],
+  [{ by: "window" }, "n4"],
+  [{ by: "approval" }, "n4"],
+  [{ by: "allow", without: ["add"] }, "n4"],
+];
+for (const [hold, node] of heldJoins) {
+  Deno.test(`no spare joins in the place of the new n4, which is held by ${hold.by} while ${node} is away`, async () => {
+    const { changes, world } = await new Play(
+      { ...growth, hold, faults: [{ is: "away", node }] },
+      growth.edits,
+    ).play();
+    assert.deepEqual([changes, world.violation], [[], undefined]);
+  });
+}
+
+Deno.test("a spare joins in the place of a new member that is away, if nothing holds the edit back", async () => {
+  const story: Story = {
+    ...growth,
+    hold: { by: "allow", without: [] },
+    faults: [{ is: "away", node: "n4" }],
+    isEditSeen: false,
+  };
+  const play = new Play(story, story.edits);
+  assert.equal((await play.play()).changes[0], "add n6");
+});
+
+Deno.test("a repair that has deleted the latch is forgotten if its run and its state directory are lost", async () => {
+  const judged = await judge({
+    ...growth,
+    edits: [{ do: "remove", nodes: ["n2", "n3"] }],
+    hold: { by: "S10" },
+    faults: [{ is: "wiped", node: "n3", killsAfter: 6 }],
+    state: "none",
+  });
+  assert.equal(judged.exception, "a forgotten repair", reportOf(judged));
+  assert.match(judged.edited.world.trace.join("\n"), /leave-latch:n3.*\n(.*\n)?.*is killed[^]*refused: S10/);
 });
 
 const bug = (

@@ -14,6 +14,7 @@ import type { HostNode } from "../../model/facts/node.ts";
 import { memberOn, type Memory, neverStarted, type Target } from "../../model/facts/observation.ts";
 import { heldByPerson } from "../../rules/hosts/node_fit.ts";
 import { isDead } from "../../rules/quorum/s05_health.ts";
+import { joinWaits } from "../in_force.ts";
 import type { Input } from "../input.ts";
 import { cannotJoin } from "../membership/join_objection.ts";
 import { hasNewSystem } from "../repairs/reinstalled.ts";
@@ -55,7 +56,8 @@ export function isDown(input: Input, node: HostNode): boolean {
   const member = memberOn(input.seen, node.name);
   const facts = input.seen.nodes[node.name];
   if (facts === undefined || !mayCount(input, node)) return false;
-  if (member === undefined) return cannotJoin(input, node) !== undefined;
+  // The join of a spare waits for no window, approval or veto, so it must not stand in for a join that does.
+  if (member === undefined) return cannotJoin(input, node) !== undefined && !joinWaits(input, node);
   if (isFollowed(input.seen, member)) return false;
   const isLoading = isStarting(facts) && !keepsFailingToStart(facts) && !isStalled(input, node.name);
   return isDead(member) && member.role === "voter" && !neverStarted(member) && !member.diverged && !isLoading;

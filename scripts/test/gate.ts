@@ -162,7 +162,10 @@ export class Gate {
     if (log === undefined) throw new GateError(`git cannot list the commits after ${short(tested)}.`);
     return log.split("\0").flatMap((message) => {
       const [commit = ""] = message.split("\n");
-      const names = [...message.matchAll(AFFECTS)].flatMap(([, list = ""]) => list.match(/[^\s,]+/g) ?? []);
+      const names = [...message.matchAll(AFFECTS)].flatMap(([line, list = ""]) =>
+        // Without names, the line itself counts as an unknown name.
+        list.match(/[^\s,]+/g) ?? line.trim()
+      );
       return names.filter((name) => name !== "none").map((name) => ({ commit, name }));
     });
   }

@@ -87,6 +87,7 @@ Deno.test("a commit repeats the jobs that it names as affected, and all jobs for
     ["Affects: none", []],
     ["Affects: life/etcd,\n  life/ceph", [CEPH, ETCD]],
     ["    affects: life/etcd\n\nThe body of the next squashed commit.\n\nAffects: ceph", [CEPH, ETCD]],
+    ["Affects:\n- life/etcd", [CEPH, ETCD]],
     ["Affects: life/ectd", [CEPH, ETCD]],
   ] as const;
   for (const [trailer, affected] of cases) {

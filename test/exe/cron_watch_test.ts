@@ -56,7 +56,9 @@ furtherTest("a user's crontab keeps one watch running, until its line is deleted
     assert.equal(await site.get(host, "key"), "value");
   };
 
-  const config = parse(await Deno.readTextFile(site.config(THREE, { nodes: THREE })));
+  const config = parse(
+    await Deno.readTextFile(site.config(THREE, { nodes: THREE, policy: { restartAfter: "10m" } })),
+  );
   const files = {
     ".ssh/id_ed25519": await Deno.readFile(`${lab.dir}/id_ed25519`),
     ".ssh/known_hosts": await Deno.readFile(`${lab.dir}/known_hosts`),
@@ -106,6 +108,7 @@ furtherTest("a user's crontab keeps one watch running, until its line is deleted
     await repaired("n2");
     assert.equal(await pid(), first);
     assert.equal((await log()).split("watching the services").length, 2);
+    assert.doesNotMatch(await log(), /failed/);
   });
 
   await test.step("a watch that is killed during a repair is replaced, and the repair is finished", async () => {

@@ -3,27 +3,34 @@
  *
  * @module
  */
+import { createHash } from "node:crypto";
 import type { Config } from "../config/config.ts";
 import { destinationOf, receiversOf } from "../config/receivers.ts";
 import { serviceStateText } from "../report/state_text.ts";
 import { deliver } from "./delivery.ts";
 import type { Message } from "./message.ts";
 
-/** Sends the text once to each destination, whatever its `on` lists. Returns the errors. `dir` is the state directory. */
+/**
+ * Sends the text once to each destination, whatever its `on` lists, and returns the errors. `dir` is the state directory.
+ * The existing file `record` lists a hash of each destination that has the text, and is deleted when all have it.
+ */
 export async function sendNotice(
   configs: readonly Config[],
   text: string,
   dir: string,
+  record: string,
 ): Promise<readonly string[]> {
+  const reached = (await Deno.readTextFile(record)).split("\n");
   const audiences = Map.groupBy(
     configs.flatMap(({ alerts, services }) =>
       receiversOf(alerts).map((receiver) => ({ receiver, services }))
     ),
-    ({ receiver }) => destinationOf(receiver),
+    ({ receiver }) => createHash("sha256").update(destinationOf(receiver)).digest("hex"),
   );
   const run = crypto.randomUUID();
   const host = Deno.hostname();
-  const errors = await Promise.all([...audiences.values()].map((audience) => {
+  const due = [...audiences].filter(([hash]) => !reached.includes(hash));
+  const results = await Promise.all(due.map(async ([hash, audience]) => {
     const services = [...new Set(audience.flatMap((one) => one.services.map(({ name }) => name)))];
     const message: Message = {
       schemaVersion: 1,
@@ -40,7 +47,11 @@ export async function sendNotice(
       changes: [],
       refusals: [],
     };
-    return audience[0] && deliver(audience[0].receiver, message, dir);
+    const error = audience[0] && await deliver(audience[0].receiver, message, dir);
+    if (error === undefined) await Deno.writeTextFile(record, `${hash}\n`, { append: true });
+    return error;
   }));
-  return errors.filter((error) => error !== undefined);
+  const errors = results.filter((error) => error !== undefined);
+  if (errors.length === 0) await Deno.remove(record);
+  return errors;
 }

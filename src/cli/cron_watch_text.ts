@@ -11,6 +11,14 @@ import type { RunningCronWatch } from "../state/cron_watch.ts";
 export const isFrozen = ({ aliveMs }: RunningCronWatch, nowMs: number): boolean =>
   nowMs - aliveMs >= CRON_LIMITS.silentMs;
 
+/** For a config whose `watch` has died, or exits at each start. `dir` is the state directory. */
+export const exitedWatchText = (config: string, dir: string): readonly Line[] => [
+  [["bold", "watch --cron was started within the last 3 min, but is not running"]],
+  ["  config  ", config],
+  ["  state   ", dir],
+  ["  do      ", "if the next start by cron does not stay either, read `journalctl -t quorate`"],
+];
+
 /** `dir` is the state directory. */
 export const cronWatchText = (watch: RunningCronWatch, dir: string, nowMs: number): readonly Line[] => [
   [["bold", "watch --cron, which a crontab line has to start every minute"]],

@@ -10,6 +10,7 @@ import { TakeoverError, takeTenure, type Tenure } from "../manager/watch/under_c
 import { cronWatchPaths } from "../state/cron_watch.ts";
 import { stampOf } from "../state/file_stamp.ts";
 import { pathExists } from "../state/path_exists.ts";
+import { reasonOf } from "../state/state_error.ts";
 import { type Cli, EXIT, Exit, type GlobalFlags, stateDir } from "./cli.ts";
 import { VERSION } from "./version.ts";
 
@@ -36,7 +37,7 @@ export function startUnderCron(
 const REPLACED = "`quorate watch` was frozen for at least two minutes, and checked nothing. " +
   "It was killed, and a new one continues its work";
 
-/** Reports, once, that a frozen `watch` was killed. */
+/** Reports that a frozen `watch` was killed, to each destination that has not heard of it. */
 export async function reportFrozen(
   cli: Cli,
   flags: GlobalFlags,
@@ -45,8 +46,9 @@ export async function reportFrozen(
 ): Promise<void> {
   const dir = stateDir(cli, flags);
   const { frozen } = cronWatchPaths(dir, configPathOf(cli, flags));
-  if (!await Deno.remove(frozen).then(() => true, () => false)) return;
+  if (!pathExists(frozen)) return;
   warn(REPLACED);
   const { sendNotice } = await import("../alerts/manager_notice.ts");
-  for (const error of await sendNotice(configs, REPLACED, dir)) warn(`that alert was not sent: ${error}`);
+  const errors = await sendNotice(configs, REPLACED, dir, frozen).catch((error) => [reasonOf(error)]);
+  for (const error of errors) warn(`that alert will be sent again: ${error}`);
 }

@@ -38,7 +38,7 @@ export function cronWatchPaths(dir: string, config: string) {
 const pathsOf = (lock: string) => ({
   lock,
   lastStart: lock.replace(/\.lock$/, ".start"),
-  /** Exists from the end of a frozen process until the alert about it. */
+  /** Exists from the end of a frozen process until every destination has the alert about it. */
   frozen: lock.replace(/\.lock$/, ".frozen"),
 } as const);
 
@@ -61,6 +61,20 @@ export function writeStart(file: Deno.FsFile, start: CronStart): void {
   file.truncateSync(file.writeSync(new TextEncoder().encode(JSON.stringify(start))));
 }
 
+function allPaths(dir: string): readonly ReturnType<typeof pathsOf>[] {
+  const folder = statePaths(dir).cronWatches;
+  if (!pathExists(folder)) return [];
+  return [...Deno.readDirSync(folder)].filter(({ name }) => name.endsWith(".lock"))
+    .map(({ name }) => pathsOf(join(folder, name)));
+}
+
+/** The configs for which `watch --cron` was started after this time. Throws if the state directory cannot be read. */
+export const configsStartedSince = (dir: string, wallMs: number): readonly string[] =>
+  allPaths(dir).flatMap(({ lastStart }) => {
+    const last = readStart(lastStart);
+    return last?.start !== undefined && last.wallMs > wallMs ? last.start.config : [];
+  });
+
 export interface RunningCronWatch extends CronStart {
   /** When its event loop has last run, and when cron has last started its line. */
   readonly aliveMs: number;
@@ -69,10 +83,7 @@ export interface RunningCronWatch extends CronStart {
 
 /** Every `watch --cron` that holds its lock in the state directory `dir`. Throws if that cannot be read. */
 export function runningCronWatches(dir: string): readonly RunningCronWatch[] {
-  const folder = statePaths(dir).cronWatches;
-  if (!pathExists(folder)) return [];
-  return [...Deno.readDirSync(folder)].filter(({ name }) => name.endsWith(".lock")).flatMap(({ name }) => {
-    const { lock, lastStart } = pathsOf(join(folder, name));
+  return allPaths(dir).flatMap(({ lock, lastStart }) => {
     using file = Deno.openSync(lock);
     const holder = file.tryLockSync(false) ? undefined : readStart(lock);
     if (holder?.start === undefined) return [];

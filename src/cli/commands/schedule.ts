@@ -34,8 +34,9 @@ import { type Cli, EXIT, type GlobalFlags, print, say, stateDir, UsageError } fr
 import { readConfigs } from "../config.ts";
 import { buildChoiceParser } from "@stricli/core";
 import { anyText, oneArgument, toggle } from "../flags.ts";
-import { cronWatchText, isFrozen } from "../cron_watch_text.ts";
-import { runningCronWatches } from "../../state/cron_watch.ts";
+import { cronWatchText, exitedWatchText, isFrozen } from "../cron_watch_text.ts";
+import { CRON_LIMITS } from "../../manager/watch/under_cron.ts";
+import { configsStartedSince, runningCronWatches } from "../../state/cron_watch.ts";
 import { command } from "../command.ts";
 import { createFolders } from "../../features/schedule/missing_folders.ts";
 import { metricsFolders } from "../../features/schedule/writable_folders.ts";
@@ -258,7 +259,9 @@ function showOwn(cli: Cli, flags: ScheduleFlags): number {
   const state = stateDir(cli, flags);
   const active = observedSchedules(state, Date.now()).filter(({ isActive }) => isActive);
   const watches = runningCronWatches(state);
-  if (active.length === 0 && watches.length === 0) {
+  const exited = configsStartedSince(state, Date.now() - CRON_LIMITS.unwantedMs)
+    .filter((config) => !watches.some((watch) => watch.config === config));
+  if (active.length + watches.length + exited.length === 0) {
     print(cli, flags, [
       ["there is no scheduler: `quorate schedule install` makes one"],
       ["If you have added a line to your crontab instead, it is shown after its third run."],
@@ -274,7 +277,8 @@ function showOwn(cli: Cli, flags: ScheduleFlags): number {
     ]);
   }
   for (const watch of watches) print(cli, flags, cronWatchText(watch, state, Date.now()));
-  return watches.some((watch) => isFrozen(watch, Date.now())) ? EXIT.failed : EXIT.ok;
+  for (const config of exited) print(cli, flags, exitedWatchText(config, state));
+  return exited.length > 0 || watches.some((watch) => isFrozen(watch, Date.now())) ? EXIT.failed : EXIT.ok;
 }
 
 /** The command that installs the same timer again, whatever the environment of its caller is. */

@@ -77,10 +77,11 @@ async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<n
   using session = openSession(cli, flags, undefined, isVerbose(flags) ? undefined : withoutRepeats());
   const { report } = session;
   const stop = AbortSignal.any([session.stop.signal, ...tenure ? [tenure.ended] : []]);
-  // The alert must not delay the first pass, which may have a repair to finish.
-  const alerted = tenure && reportFrozen(cli, flags, read.configs, report.warn);
-  using _watchdog = watchdog();
   const intervalMs = flags.every ?? 60_000;
+  // The alert must not delay the first pass, which may have a repair to finish.
+  const alerted = tenure &&
+    repeatedly(() => reportFrozen(cli, flags, read.configs, report.warn), intervalMs, stop);
+  using _watchdog = watchdog();
   let hasChangedSinceRead = false;
   if (!flags.quiet && flags.output === "text") {
     report.say([[`quorate: watching the services in ${read.path}; only changes and problems are printed`]]);

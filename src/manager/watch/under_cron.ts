@@ -54,22 +54,36 @@ export async function takeTenure(
 ): Promise<Tenure | undefined> {
   const paths = cronWatchPaths(dir, start.config);
   using held = new DisposableStack();
+  const ended = new AbortController();
+  const tenure = (): Tenure => {
+    const kept = held.move();
+    return { ended: ended.signal, [Symbol.dispose]: () => kept.dispose() };
+  };
+  // Like a scheduled `apply`, each start then runs alone. Its passes alert about the state directory.
+  const endBeforeNextStart = (error: unknown): void => {
+    const why = `the start cannot be recorded in ${dir}: ${reasonOf(error)}`;
+    held.adopt(setTimeout(() => ended.abort(why), limits.patienceMs), clearTimeout);
+  };
   let lock: Deno.FsFile;
   try {
     Deno.mkdirSync(dirname(paths.lock), { recursive: true, mode: 0o700 });
     lock = held.use(openStart(paths.lock));
+  } catch (error) {
+    endBeforeNextStart(error);
+    return tenure();
+  }
+  try {
     using lastStart = openStart(paths.lastStart);
     writeStart(lastStart, start);
   } catch (error) {
-    return untilNextStart(`the start cannot be recorded in ${dir}: ${reasonOf(error)}`, limits);
+    endBeforeNextStart(error);
   }
   if (!await replaceHolder(lock, paths, start, limits)) return undefined;
   try {
     writeStart(lock, start);
   } catch (error) {
-    return untilNextStart(`the start cannot be recorded in ${dir}: ${reasonOf(error)}`, limits);
+    endBeforeNextStart(error);
   }
-  const ended = new AbortController();
   const whyUnwanted = startsOf(paths.lastStart, start, limits);
   const timer = setInterval(() => {
     try {
@@ -79,8 +93,7 @@ export async function takeTenure(
     if (why !== undefined) ended.abort(why);
   }, limits.tickMs);
   held.defer(() => clearInterval(timer));
-  const kept = held.move();
-  return { ended: ended.signal, [Symbol.dispose]: () => kept.dispose() };
+  return tenure();
 }
 
 /** Whether the next start would find this very file. */
@@ -90,13 +103,6 @@ function isAt(file: Deno.FsFile, path: string): boolean {
   } catch {
     return false;
   }
-}
-
-/** Like a scheduled `apply`, each start then runs alone. Its passes alert about the state directory. */
-function untilNextStart(why: string, { patienceMs }: Limits): Tenure {
-  const ended = new AbortController();
-  const timer = setTimeout(() => ended.abort(why), patienceMs);
-  return { ended: ended.signal, [Symbol.dispose]: () => clearTimeout(timer) };
 }
 
 /** Returns a function that says why the holder should end, if it should. */
@@ -157,7 +163,7 @@ async function replaceFrozen(
     `for fd in /proc/${pid}/fd/*; do
       [ "$fd" -ef ${quote(paths.lock)} ] || continue
       grep -q '^lock:.*FLOCK.*WRITE' "/proc/${pid}/fdinfo/\${fd##*/}" || continue
-      touch ${quote(paths.frozen)}
+      true >${quote(paths.frozen)}
       kill -KILL ${pid}
       exit
     done

@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
+import { existsSync } from "node:fs";
+import { sendNotice } from "../../../src/alerts/manager_notice.ts";
+import type { Config } from "../../../src/config/config.ts";
 import { CRON_LIMITS, TakeoverError, takeTenure } from "../../../src/manager/watch/under_cron.ts";
 import { cronWatchPaths, readStart, runningCronWatches } from "../../../src/state/cron_watch.ts";
 import { emptyFolder, unreachable } from "../../files/cli/run.ts";
@@ -65,6 +68,39 @@ emptyFolder.test("without a state directory, each start ends before the next", a
   using tenure = await takeTenure(`${dir}/file`, start, { ...limits, patienceMs: 10 }) ?? assert.fail();
   await once(tenure.ended, "abort");
   assert.match(tenure.ended.reason, /cannot be recorded/);
+});
+
+emptyFolder.test("a start that cannot be recorded still respects the lock, and holds it", async ({ dir }) => {
+  Deno.mkdirSync(cronWatchPaths(dir, start.config).lastStart, { recursive: true });
+  using first = await takeTenure(dir, start, { ...limits, patienceMs: 10 }) ?? assert.fail();
+  await once(first.ended, "abort");
+  assert.match(first.ended.reason, /cannot be recorded/);
+  assert.equal(await takeTenure(dir, start, limits), undefined);
+});
+
+emptyFolder.test("schedule show names a config whose watch exits at each start", async (folder) => {
+  await folder.write("quorate.yaml", "version: 1\nservices: 3\n");
+  assert.equal((await folder.execute("watch", "--cron")).code, 78);
+  const { code, out } = await folder.run("schedule", "show");
+  assert.match(out, /but is not running\n +config +\S+quorate\.yaml\n/);
+  assert.equal(code, 1);
+});
+
+emptyFolder.test("the alert about a frozen watch is repeated only for a destination that has missed it", async (folder) => {
+  await using server = monitor();
+  const pager = ["sh", "-c", `test -e ${folder.dir}/up && echo alert >>${folder.dir}/paged`];
+  const receivers = { chat: { webhook: server.url }, pager: { command: pager } };
+  const config = {
+    alerts: { receivers, timeoutMs: 60_000 },
+    services: [{ name: "kv" }],
+  } as unknown as Config;
+  await folder.write("record", "");
+  const send = () => sendNotice([config], "frozen", folder.dir, `${folder.dir}/record`);
+  assert.equal((await send()).length, 1);
+  await folder.write("up", "");
+  assert.deepEqual(await send(), []);
+  assert.deepEqual([server.alerts.length, Deno.readTextFileSync(`${folder.dir}/paged`)], [1, "alert\n"]);
+  assert.equal(existsSync(`${folder.dir}/record`), false);
 });
 
 emptyFolder.test("watch --cron exits silently beside a living one, and replaces a frozen one with one alert", async (folder) => {

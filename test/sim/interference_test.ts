@@ -87,6 +87,20 @@ Deno.test("a repair that has deleted the latch is forgotten if its run and its s
   assert.match(judged.edited.world.trace.join("\n"), /leave-latch:n3.*\n(.*\n)?.*is killed[^]*refused: S10/);
 });
 
+Deno.test("the only member of a truncated config is added again after its repair has removed it", async () => {
+  const story: Story = {
+    ...growth,
+    kind: "zookeeper",
+    members: ["n1", "n2", "n3", "n4", "n5"],
+    edits: [{ do: "remove", nodes: ["n1", "n2", "n4", "n5"] }],
+    hold: { by: "S10" },
+    faults: [{ is: "reinstalled with a later version", node: "n3" }],
+    state: "new",
+  };
+  const { changes, world } = await new Play(story, story.edits).play();
+  assert.deepEqual([changes, world.violation], [["remove n3", "add n3"], undefined]);
+});
+
 const bug = (
   name: string,
   find: string,

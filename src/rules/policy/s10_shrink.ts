@@ -40,6 +40,7 @@ export function shrinksBelowMinimum(input: RuleInput, change: Change): Refusal |
   const formerSize = Math.max(
     ...unlisted.map((member) => sizeWhenListed(seen, member)),
     memory.usualVoters ?? 0,
+    memory.rejoining?.voters ?? 0,
   );
   // A replacement adds the new voter first. Its removal only returns the cluster to its former size.
   if (listed >= formerSize || voters(seen).length > formerSize) return undefined;

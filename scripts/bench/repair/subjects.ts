@@ -84,7 +84,7 @@ async function zookeeper(labName: string): Promise<Subject> {
   const witness = new Witness(lab);
   return {
     site,
-    hasShortcutFor: [],
+    hasShortcutFor: ["lost"],
     config,
     fill: async (members, from, to) =>
       await witness.fill("zookeeper", site.address(await site.leader(members)), from, to),

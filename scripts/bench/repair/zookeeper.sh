@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Repairs a server of a dynamic ZooKeeper ensemble by hand; see common.sh. A wiped server gets its `myid` back. For a lost host, the
-# spare starts as an observer, and `reconfig` follows when it serves. If both are done at once, the spare may never join.
+# documented commands start the spare as an observer, and `reconfig` follows when it serves. The fastest script does both at once.
 # shellcheck source=scripts/bench/repair/common.sh
 . "${0%/*}/common.sh"
 
@@ -40,6 +40,16 @@ reconfig() {
 		$shell -server 127.0.0.1:2181 2>&1 | grep 'Committed new configuration'; do sleep 0.1; done"
 }
 
-start observer
-on "$heir" "until (exec 3<>/dev/tcp/127.0.0.1/2181 && printf srvr >&3 && grep -q ^Mode <&3) 2>/dev/null; do sleep 0.1; done"
-reconfig
+# A spare that starts while the others still follow a lost leader may never join.
+until for host in "$first" "$second"; do (exec 3<>"/dev/tcp/${ip[$host]}/2181" && printf srvr >&3 && cat <&3); done 2>/dev/null |
+	grep '^Mode: leader' >/dev/null; do sleep 0.1; done
+
+if [ "$mode" = fastest ]; then
+	reconfig &
+	start participant
+	wait $!
+else
+	start observer
+	on "$heir" "until (exec 3<>/dev/tcp/127.0.0.1/2181 && printf srvr >&3 && grep -q ^Mode <&3) 2>/dev/null; do sleep 0.1; done"
+	reconfig
+fi

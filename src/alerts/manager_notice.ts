@@ -48,7 +48,8 @@ export async function sendNotice(
       refusals: [],
     };
     const error = audience[0] && await deliver(audience[0].receiver, message, dir);
-    if (error === undefined) await Deno.writeTextFile(record, `${hash}\n`, { append: true });
+    // On a full disk, the record can still be deleted.
+    if (error === undefined) await Deno.writeTextFile(record, `${hash}\n`, { append: true }).catch(() => {});
     return error;
   }));
   const errors = results.filter((error) => error !== undefined);

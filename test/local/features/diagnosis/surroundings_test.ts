@@ -68,7 +68,10 @@ Deno.test("a missing data directory has the disk of its nearest parent", async (
 Deno.test("the mount of a path that an error names ranks above the files that it hides", () => {
   const state = (number: number, mount: string, file: string) =>
     hostStateOf(
-      host(number, { disks: `/srv/kv|4096 100 90 100 90|${mount} rw`, files: `@@ named\n/srv/kv|${file}` }),
+      host(number, {
+        disks: `/srv/kv|4096 100000 90000 100 90|${mount} rw`,
+        files: `@@ named\n/srv/kv|${file}`,
+      }),
       new Secrets([]),
     );
   const [first] = differencesOf({

@@ -103,7 +103,12 @@ etcd_log_survey() {
 	etcd_read_end "$1" || return
 	printf '%s\n' "$etcd_said"
 	# The rest of a segment is up to 64 MB of zeros. dd only moves the position in the file, and grep finds any other byte.
-	if { dd bs=1 skip=$((etcd_end + 4096)) count=0 2>/dev/null && LC_ALL=C grep -qz .; } <"$etcd_segment"; then echo gap; fi
+	{ dd bs=1 skip=$((etcd_end + 4096)) count=0 2>/dev/null; LC_ALL=C grep -qz .; } <"$etcd_segment"
+	case $? in
+	0) echo gap ;;
+	1) ;;
+	*) quorate_fail "the end of $etcd_segment cannot be read"; return 2 ;;
+	esac
 }
 
 # UNIT FILE: if the unit keeps failing, tests the database as `restore` would, and prints the first errors. A running etcd locks the file.

@@ -188,15 +188,18 @@ Deno.test("one appended record with a continued checksum commits the whole log",
 Deno.test("the survey reports a log that goes on after a hole", async () => {
   await using host = new Host();
   const { bytes } = new Segment().add(2, entry(2n, 1n, 10)).add(2, entry(2n, 2n, 10));
-  const surveyed = async (rest: readonly number[]) => {
+  const surveyed = async (rest: readonly number[], overrides = "") => {
     host.write(first, new Uint8Array([...bytes, ...new Array<number>(8192).fill(0), ...rest]));
-    const log = await host.sh(`${nodeShell}\n${etcdShell}\netcd_log_survey ${host.path("data")}\n`);
+    const log = await host.sh(
+      `${nodeShell}\n${etcdShell}\n${overrides}\netcd_log_survey ${host.path("data")}\n`,
+    );
     return etcdSurvey(options).read({ log }, []);
   };
   const [whole, holed] = [await surveyed([]), await surveyed(bytes)];
   assert.deepEqual([whole.log, whole.gap], [{ term: 2n, index: 2n }, undefined]);
   assert.deepEqual(holed.log, whole.log);
   assert.match(holed.gap ?? "", /unreadable after index 2/);
+  assert.equal((await surveyed([], "grep() { return 2; }")).log, "unknown");
   for (const byte of [10, 255]) assert.equal((await surveyed([0, byte, 0])).gap, holed.gap, `byte ${byte}`);
 });
 
